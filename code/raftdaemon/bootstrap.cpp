@@ -17,6 +17,7 @@
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/systemd.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"
 #include "raftnet/sockets.hpp"
 #if STAGE >= SEAT
@@ -155,12 +156,15 @@ std::string remedyForOtherCluster([[maybe_unused]] const Flags& flags) {
 
 // Only the cluster ID is compared, because a peer that lags may still list an earlier
 // member at our address. One confirmation suffices, because another peer may itself have
-// the wrong directory.
+// the wrong directory. The confirmation may come from a slow peer.
 void mustBeOfOneCluster(const Identity& known, const std::vector<MemberInfo>& members,
                         const rafthttp::Config& peer, const std::string& otherwise,
                         const std::string& remedy) {
-  const auto told = server::askEachWhoWeAre(members, peer);
-  if (told && std::ranges::count(*told, known.clusterId, &Identity::clusterId) == 0) {
+  const auto isDenied = [&](const rafthttp::Config& config) {
+    const auto told = server::askEachWhoWeAre(members, config);
+    return told && std::ranges::count(*told, known.clusterId, &Identity::clusterId) == 0;
+  };
+  if (isDenied(peer) && isDenied(withPeerWait(peer, rafthttp::PeerWait::Full))) {
     fail(otherwise, remedy);
   }
 }
@@ -217,8 +221,8 @@ void mustBeOfOneRestore(const Flags& flags, fs::Directory& directory,
     fail(text(flags.dataDir,
               " was restored again, but the other members are from an earlier restore"),
          text("to join them, ", rejoinAdvice(false),
-              "; to replace them, restore every member with another "
-              "--initial-cluster-token"));
+              "; to replace them, save their directories and restore every member with "
+              "another --initial-cluster-token"));
   }
   if (conflict == server::RestoreConflict::PeersAreNewer) {
     fail(text(flags.dataDir, " is from an earlier restore than the other members"),

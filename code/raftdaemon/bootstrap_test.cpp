@@ -314,7 +314,7 @@ TEST(PersistIdentity, ClaimsTheDirectoryAndWritesOnlyAChangedIdentity) {
   fs::MemoryDisk disk;
   persistIdentity({.id = 1, .clusterId = 2}, {}, disk);
   persistIdentity(kAdded, {}, disk);
-  EXPECT_EQ(linesOf(*disk.names()), "identity\nmember\nraftkv.owner\n");
+  EXPECT_EQ(linesOf(*disk.names()), "identity\nproxy\nraftkv.owner\n");
   EXPECT_TRUE(*server::loadIdentity(disk) == kAdded);
   disk.afterEachChange([] { ADD_FAILURE() << "the identity was written again"; });
   persistIdentity(kAdded, {}, disk);

@@ -118,13 +118,15 @@ base::Error updateProgramFile(const Flags& flags, fs::Directory& directory) {
 }
 
 // Restore procedures that are written for etcd move only `member` into the data
-// directory, which would then start with its old data or with none.
+// directory, which would then start with its old data or with none. A directory without
+// an identity and a log may still have an owner, from a start that has failed.
 void rejectMovedGuard(fs::Directory& directory, const std::string& path, Owner owner) {
-  const auto restored = readGuard(directory);
+  const auto restored = readOldGuard(directory);
   if (!restored) return;
   const auto identity = server::loadIdentity(directory);
-  const bool isOfOthers = identity ? identity->id != *restored : !hasRaftState(directory);
-  if (owner != Owner::None && (*restored == raft::kNone || !isOfOthers)) return;
+  const bool isOwn = identity ? *restored == raft::kNone || *restored == identity->id
+                              : hasRaftState(directory);
+  if (owner != Owner::None && isOwn) return;
   fail(text(path, "/member is from another data directory, and contains no data"),
        text("move the whole directory, not only `member`; to use ", path,
             " as it is, delete that file"));
@@ -143,6 +145,12 @@ void rejectForeignDirectory(const Flags& flags, fs::Directory& directory,
          "use that program, or give another directory");
   }
   if (owner == Owner::Etcd) {
+    if (inspectMemberFolder(path) == MemberFolder::NoData) {
+      fail(text(path, "/member is a directory without data"),
+           text("if it should have etcd's data, check its volume; otherwise move it out "
+                "of ",
+                path));
+    }
     const auto database = std::filesystem::path(path) / found->etcdDatabase;
     const std::string instead =
         snapshotCommand(Program::Etcd, command.empty() ? "restore" : command, database);
@@ -196,7 +204,12 @@ void checkDataDirOwner(const Flags& flags, fs::Directory& directory) {
 base::Error claimDirectory(const Flags& flags, fs::Directory& directory) {
   if (const base::Error error = updateProgramFile(flags, directory)) return error;
   const base::Error error = saveOwner(directory, programName(programOf(flags)));
-  return error ? error : saveGuard(directory);
+  if (error) return error;
+  // The guard would keep etcd from its own data.
+  const bool hasEtcdData =
+      directory.open("member").error() == std::errc::is_a_directory &&
+      inspectMemberFolder(flags.dataDir) == MemberFolder::HasData;
+  return hasEtcdData ? base::Error() : saveGuard(directory);
 }
 
 }  // namespace raftdaemon

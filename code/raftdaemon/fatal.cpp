@@ -35,6 +35,8 @@ constexpr const char* kDiskSpace =
     "free some disk space and start again; no data is lost";
 constexpr const char* kSize = "raise the file size limit (ulimit -f) and start again";
 constexpr const char* kWrite = "give this user write access to the directory";
+constexpr const char* kMount =
+    "check the disk, mount the file system read-write, and start again";
 constexpr const char* kFiles = "allow more open files (ulimit -n) and start again";
 constexpr const char* kMemory = "provide more memory and start again; no data is lost";
 constexpr const char* kNewer = "use a newer release of this program; no data is lost";
@@ -44,12 +46,12 @@ constexpr const char* kThreads =
 #if STAGE >= JOIN_ETCD
 constexpr const char* kSkipEntry =
     "restart each etcd with --snapshot-count 1 until it has saved a snapshot, and then "
-    "replace this member with a new one";
+    "save this member's directory and replace the member with a new one";
 
 #endif
 constexpr std::array kRemedies = {Remedy{ENOSPC, kDiskSpace}, Remedy{EDQUOT, kDiskSpace},
                                   Remedy{EFBIG, kSize},       Remedy{EACCES, kWrite},
-                                  Remedy{EPERM, kWrite},      Remedy{EROFS, kWrite},
+                                  Remedy{EPERM, kWrite},      Remedy{EROFS, kMount},
                                   Remedy{EMFILE, kFiles},     Remedy{ENFILE, kFiles},
                                   Remedy{ENOMEM, kMemory},    Remedy{EAGAIN, kThreads}};
 
@@ -114,7 +116,8 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
 
 std::string rejoinAdvice(bool isAlone) {
   const std::string replace =
-      "remove the member and add it again with an empty directory";
+      "save the old directory, then remove the member and add it again with an empty "
+      "directory";
   if (!isAlone) return replace;
   return replace +
          "; if it is the only member, keep its directory and run `snapshot "

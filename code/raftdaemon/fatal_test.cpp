@@ -19,9 +19,9 @@ std::string remedyFor(int why) {
 
 TEST(Refusal, NamesARemedyForEachExhaustedResource) {
   const std::pair<int, const char*> cases[] = {
-      {ENOSPC, "disk space"},   {EDQUOT, "disk space"},  {EFBIG, "ulimit -f"},
-      {EACCES, "write access"}, {EROFS, "write access"}, {EMFILE, "ulimit -n"},
-      {ENOMEM, "more memory"},  {EAGAIN, "ulimit -u"},   {EIO, "otherwise"},
+      {ENOSPC, "disk space"},   {EDQUOT, "disk space"}, {EFBIG, "ulimit -f"},
+      {EACCES, "write access"}, {EROFS, "read-write"},  {EMFILE, "ulimit -n"},
+      {ENOMEM, "more memory"},  {EAGAIN, "ulimit -u"},  {EIO, "otherwise"},
   };
   for (const auto& [why, words] : cases) {
     EXPECT_NE(remedyFor(why).find(words), std::string::npos) << why;
@@ -34,6 +34,7 @@ TEST(Refusal, NamesARemedyForEachExhaustedResource) {
 TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
     const std::string mend = rejoinAdvice(isAlone);
+    EXPECT_TRUE(mend.starts_with("save the old directory, then")) << mend;
     EXPECT_EQ(mend.find("copy"), std::string::npos);
     EXPECT_EQ(mend.find("keep its directory") != std::string::npos, isAlone);
   }

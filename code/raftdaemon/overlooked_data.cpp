@@ -8,6 +8,7 @@
 #include "fs/posix.hpp"
 #include "raftdaemon/bootstrap.hpp"
 #include "raftdaemon/fatal.hpp"
+#include "raftdaemon/owner.hpp"
 #include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
@@ -26,6 +27,26 @@ bool hasLogAt(const std::string& path) {
   return directory && hasRaftState(**directory);
 }
 
+bool hasEtcdData(const std::string& path) {
+  return inspectMemberFolder(path) == MemberFolder::HasData;
+}
+
+// Only the operator knows which store is wanted: `member` may be a restored backup, or
+// what an etcd has written here by mistake.
+void rejectSecondStore(const std::string& path) {
+  const auto directory = fs::openDirectory(path);
+  if (!directory || !hasEtcdData(path)) return;
+  const auto found = findOwner(**directory);
+  if (found && found->owner == Owner::Etcd) return;  // see rejectForeignDirectory
+  const std::string aside = shellQuote(path + ".from-etcd");
+  fail(text(path, "/member has etcd's data, which this member would ignore"),
+       text("stop etcd if it runs, and run `mkdir -m 700 ", aside, " && mv ",
+            shellQuote(path + "/member"), " ", aside,
+            "`; then start again to use this member's own data, or run `raftetcd "
+            "convert from-etcd ",
+            aside, " --data-dir NEW` to use etcd's"));
+}
+
 // The default is NAME.PROGRAM, so it changes if the program is replaced or renamed.
 std::vector<std::string> otherDefaultsWithData(const Flags& flags) {
   std::vector<std::string> paths;
@@ -33,7 +54,7 @@ std::vector<std::string> otherDefaultsWithData(const Flags& flags) {
   for (const std::string& path : {flags.name + ".etcd", flags.name + ".raftetcd"}) {
     std::error_code ignored;
     if (std::filesystem::equivalent(path, flags.dataDir, ignored)) continue;
-    if (isDirectory(path + "/member") || hasLogAt(path)) paths.push_back(path);
+    if (hasEtcdData(path) || hasLogAt(path)) paths.push_back(path);
   }
   return paths;
 }
@@ -41,8 +62,9 @@ std::vector<std::string> otherDefaultsWithData(const Flags& flags) {
 }  // namespace
 
 void rejectOverlookedData(const Flags& flags) {
-  if (hasLogAt(flags.dataDir)) return;
   const std::string name = std::filesystem::path(flags.dataDir + "/").parent_path();
+  if (flags.servesEtcd()) rejectSecondStore(name);
+  if (hasLogAt(flags.dataDir)) return;
   if (isDirectory(name + ".converting")) {
     fail(text(flags.dataDir,
               " has no data, because the conversion into it has not finished"),
@@ -68,9 +90,9 @@ std::vector<std::string> findUnusedData(const Flags& flags) {
   }
   if (isDirectory(flags.dataDir + "/member")) {
     warnings.push_back(text(
-        "ignoring etcd's data in ", flags.dataDir, "/member: etcd has run in this ",
-        "directory, and this member lacks the writes that etcd accepted; move `member` ",
-        "into another directory, where etcd can read it"));
+        "ignoring ", hasEtcdData(flags.dataDir) ? "etcd's data in " : "the directory ",
+        flags.dataDir, "/member: a backup of it has none of this member's data; move ",
+        "`member` into another directory"));
   }
   return warnings;
 }

@@ -15,7 +15,8 @@
 namespace raftdaemon {
 
 /// Exits if `flags.dataDir` has no log, and a directory beside it shows that the operator
-/// expects data: etcd's default directory, or an unfinished conversion. Creates nothing.
+/// expects data: etcd's default directory, or an unfinished conversion. raftetcd also
+/// exits if the directory has etcd's data beside its own. Creates nothing.
 void rejectOverlookedData(const Flags& flags);
 
 /// Returns a warning for each other store in or beside `flags.dataDir` that the operator

@@ -2,12 +2,12 @@
 #include "raftdaemon/owner.hpp"
 
 #include <algorithm>
+#include <filesystem>
 #include <sstream>
 #include <vector>
 
 #include "base/text.hpp"
 #include "fs/replace.hpp"
-#include "raft/logger.hpp"
 #include "rafthttp/format.hpp"
 #include "rafthttp/incoming.hpp"
 #include "raftpb/codec.hpp"
@@ -16,7 +16,8 @@
 namespace raftdaemon {
 namespace {
 
-constexpr const char* kGuardFile = "member";
+constexpr const char* kGuardFile = "proxy";
+constexpr const char* kOldGuardFile = "member";
 constexpr std::string_view kGuardPrefix = "etcd-guard ";  // then the format and an ID
 constexpr int kGuardFormat = 1;
 
@@ -79,6 +80,18 @@ Owner ownerOfLog(fs::Directory& directory, const std::vector<std::string>& names
   return owner;
 }
 
+std::optional<raft::NodeId> readGuard(fs::Directory& directory, const char* name) {
+  constexpr std::size_t kMaxLineBytes = 64;
+  const auto file = directory.open(name);
+  const auto start = file ? (*file)->read(0, kMaxLineBytes) : file.error();
+  if (!start || !start->starts_with(kGuardPrefix)) return std::nullopt;
+  int format = 0;
+  raft::NodeId restored = raft::kNone;
+  std::istringstream(start->substr(kGuardPrefix.size())) >> format >> std::hex >>
+      restored;
+  return format == kGuardFormat ? restored : raft::kNone;
+}
+
 }  // namespace
 
 base::Result<Ownership> findOwner(fs::Directory& directory) {
@@ -94,7 +107,7 @@ base::Result<Ownership> findOwner(fs::Directory& directory) {
   const bool hasLog = hasSuffix(".wal") || hasSuffix(".snap");
   // Earlier releases of raftkv could start inside etcd's directory, and have data there.
   const bool mayBeEtcds = !has("identity");
-  const bool hasEtcdData = mayBeEtcds && has("member") && !readGuard(directory);
+  const bool hasEtcdData = mayBeEtcds && has("member") && !readOldGuard(directory);
   // etcd may have started where one of our programs had left files without data.
   if (hasEtcdData && !hasLog) return Ownership{Owner::Etcd, "member/snap/db"};
   if (has("raftembed.owner")) return Ownership{Owner::Application};
@@ -120,27 +133,43 @@ base::Error saveOwner(fs::Directory& directory, std::string_view program) {
   return error ? error : directory.sync();
 }
 
-base::Error saveGuard(fs::Directory& directory, raft::NodeId restored) {
+base::Error saveGuard(fs::Directory& directory) {
   const auto names = directory.names();
-  if (!names || std::ranges::binary_search(*names, kGuardFile)) return names.error();
-  return fs::replaceFile(
-      directory, kGuardFile,
-      base::text(kGuardPrefix, kGuardFormat, " ", raft::hex(restored), "\n",
-                 "This is not etcd's data directory. Without this file, etcd would start "
-                 "here with no data.\nTo run etcd on raftetcd's data, see `raftetcd "
-                 "convert to-etcd --help`.\n"));
+  if (!names) return names.error();
+  if (!std::ranges::binary_search(*names, kGuardFile)) {
+    const std::string content = base::text(
+        kGuardPrefix, kGuardFormat, " 0\n",
+        "This is not etcd's data directory. Without this file, etcd would start here "
+        "with no data.\nTo run etcd on raftetcd's data, see `raftetcd convert to-etcd "
+        "--help`.\n");
+    if (const auto error = fs::replaceFile(directory, kGuardFile, content)) return error;
+  }
+  if (!readOldGuard(directory) || !readGuard(directory, kGuardFile)) return {};
+  // An earlier start may have crashed before the new guard's name was durable.
+  if (const base::Error error = directory.sync()) return error;
+  if (const base::Error error = directory.remove(kOldGuardFile)) return error;
+  return directory.sync();
 }
 
-std::optional<raft::NodeId> readGuard(fs::Directory& directory) {
-  constexpr std::size_t kMaxLineBytes = 64;
-  const auto file = directory.open(kGuardFile);
-  const auto start = file ? (*file)->read(0, kMaxLineBytes) : file.error();
-  if (!start || !start->starts_with(kGuardPrefix)) return std::nullopt;
-  int format = 0;
-  raft::NodeId restored = raft::kNone;
-  std::istringstream(start->substr(kGuardPrefix.size())) >> format >> std::hex >>
-      restored;
-  return format == kGuardFormat ? restored : raft::kNone;
+std::optional<raft::NodeId> readOldGuard(fs::Directory& directory) {
+  return readGuard(directory, kOldGuardFile);
+}
+
+MemberFolder inspectMemberFolder(const std::string& path) {
+  using Walk = std::filesystem::recursive_directory_iterator;
+  const std::string folder = path + "/member";
+  std::error_code error;
+  if (!std::filesystem::is_directory(folder, error)) return MemberFolder::Absent;
+  Walk walk(folder, std::filesystem::directory_options::follow_directory_symlink, error);
+  for (; !error && walk != Walk(); walk.increment(error)) {
+    const std::string name = walk->path().filename();
+    if (name == "lost+found") walk.disable_recursion_pending();  // only root can read it
+    if (name == "db" || name.ends_with(".db") || name.ends_with(".wal") ||
+        name.ends_with(".snap")) {
+      return MemberFolder::HasData;
+    }
+  }
+  return error ? MemberFolder::HasData : MemberFolder::NoData;
 }
 
 }  // namespace raftdaemon

@@ -3,8 +3,10 @@
 // Each program leaves an empty file, such as `raftkv.owner`, which earlier releases
 // ignore. A directory without that file is identified by its other files and its log.
 //
-// etcd ignores those files, and would start as a new, empty cluster. It keeps its data in
-// the subdirectory `member`, so a regular file of that name, the guard, stops it.
+// etcd ignores those files, and would start as a new, empty cluster. It takes the name
+// `proxy` for the directory of a v2 proxy, so a regular file of that name, the guard,
+// stops it. Release 4 named its guard `member`, like the subdirectory with etcd's data,
+// so that backups of `member` succeeded and saved nothing.
 //
 // Tested by raftdaemon/data_dir_test.cpp and `./book test --only remedies`.
 #pragma once
@@ -44,13 +46,22 @@ base::Result<Ownership> findOwner(fs::Directory& directory);
 /// Creates the owner file of `program` in `directory`, unless the file exists.
 base::Error saveOwner(fs::Directory& directory, std::string_view program);
 
-/// Creates the guard in `directory`, unless anything there is already named `member`.
-/// Earlier releases take a guard for etcd's data unless there is an owner or an identity.
-/// A restore passes the new member's ID, to tie the guard to its directory.
-base::Error saveGuard(fs::Directory& directory, raft::NodeId restored = raft::kNone);
+/// Creates the guard in `directory` unless its name is taken. Once the guard is durable,
+/// removes the old guard, which the caller must have checked.
+base::Error saveGuard(fs::Directory& directory);
 
-/// Returns nothing unless `member` in `directory` is a guard. Otherwise returns the ID
-/// that the guard is tied to, or raft::kNone if it has none or has another format.
-std::optional<raft::NodeId> readGuard(fs::Directory& directory);
+/// Returns nothing unless `member` in `directory` is an old guard. Otherwise returns the
+/// member ID that a restore has tied the guard to, or raft::kNone.
+std::optional<raft::NodeId> readOldGuard(fs::Directory& directory);
+
+/// What the subdirectory `member` of a data directory contains.
+enum class MemberFolder {
+  Absent,   ///< There is no such subdirectory.
+  NoData,   ///< It contains no database, log or snapshot.
+  HasData,  ///< It contains such a file at any depth, or cannot be read.
+};
+
+/// Examines the subdirectory `member` of the data directory `path`.
+MemberFolder inspectMemberFolder(const std::string& path);
 
 }  // namespace raftdaemon

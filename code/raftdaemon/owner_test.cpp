@@ -30,6 +30,16 @@ Flags flagsFor(Program program) {
   return {.dataDir = "d", .data = versionSuffixOf(program)};
 }
 
+// Writes the first line of the guard of release 4, whose restores add the member's ID.
+void writeOldGuard(fs::Directory& directory, const std::string& id = "0") {
+  EXPECT_FALSE(fs::replaceFile(directory, "member", "etcd-guard 1 " + id + "\n"));
+}
+
+bool hasGuard(fs::Directory& directory, const char* name) {
+  const auto file = directory.open(name);
+  return file && *(*file)->read(0, 15) == "etcd-guard 1 0\n";
+}
+
 TEST(FindOwner, TheFileNamesIdentifyTheProgram) {
   const struct {
     const char* names;
@@ -103,7 +113,7 @@ TEST(ClaimDirectory, IsDurableAndReportsEveryDiskError) {
   for (int claim = 0; claim < 2; ++claim) {
     EXPECT_FALSE(claimDirectory(flagsFor(Program::Etcd), disk));
     disk.powerCuts([](fs::MemoryDisk& after) {
-      EXPECT_EQ(linesOf(*after.names()), "member\nprogram\nraftetcd.owner\n");
+      EXPECT_EQ(linesOf(*after.names()), "program\nproxy\nraftetcd.owner\n");
     });
   }
 }
@@ -112,32 +122,96 @@ TEST(ClaimDirectory, NeverLeavesAPartialGuardOrAGuardWithoutAnOwner) {
   fs::MemoryDisk disk;
   disk.afterEachChange([&disk] {
     disk.powerCuts([](fs::MemoryDisk& after) {
-      if (!after.open("member")) return;
-      EXPECT_TRUE(readGuard(after));
+      if (!after.open("proxy")) return;
+      EXPECT_TRUE(hasGuard(after, "proxy"));
       EXPECT_TRUE(after.open("raftkv.owner"));
     });
   });
   EXPECT_FALSE(claimDirectory(flagsFor(Program::Kv), disk));
-  EXPECT_EQ(*(*disk.open("member"))->read(0, 15), "etcd-guard 1 0\n");
+  EXPECT_TRUE(hasGuard(disk, "proxy"));
 }
 
-TEST(ClaimDirectory, KeepsEtcdsDataAndWarnsAboutIt) {
+TEST(ClaimDirectory, ReplacesTheOldGuardAndAlwaysLeavesOneAfterAPowerCut) {
+  const Flags flags = flagsFor(Program::Kv);
+  for (const bool hasCrashed : {false, true}) {
+    fs::MemoryDisk disk;
+    createFiles(disk, "0.wal raftkv.owner");
+    writeOldGuard(disk);
+    if (hasCrashed) {  // before the name of the new guard was durable
+      const fs::FilePtr file = *disk.create("proxy");
+      ASSERT_FALSE(file->write(0, "etcd-guard 1 0\n") || file->sync());
+    }
+    disk.afterEachChange([&disk] {
+      disk.powerCuts([](fs::MemoryDisk& after) {
+        EXPECT_TRUE(hasGuard(after, "member") || hasGuard(after, "proxy"));
+      });
+    });
+    for (int update = 0; update < 2; ++update) {
+      expectLike(outcomeOf([&] { checkDataDirOwner(flags, disk); }), "returned: ");
+      EXPECT_FALSE(claimDirectory(flags, disk));
+      disk.powerCuts([](fs::MemoryDisk& after) {
+        EXPECT_EQ(linesOf(*after.names()), "0.wal\nproxy\nraftkv.owner\n");
+      });
+      writeOldGuard(disk);  // a rollback
+    }
+  }
+}
+
+TEST(ClaimDirectory, KeepsMemberUnlessBothFilesAreGuards) {
+  for (const char* foreign : {"member", "proxy"}) {
+    fs::MemoryDisk disk;
+    writeOldGuard(disk);
+    ASSERT_FALSE(fs::replaceFile(disk, foreign, "notes"));
+    EXPECT_FALSE(claimDirectory(flagsFor(Program::Kv), disk));
+    EXPECT_EQ(linesOf(*disk.names()), "member\nproxy\nraftkv.owner\n");
+    EXPECT_FALSE(hasGuard(disk, foreign));
+  }
+}
+
+TEST(ClaimDirectory, WritesNoGuardBesideEtcdsDataAndWarnsAboutIt) {
   const WorkingFolder folder;
+  const Flags flags = flagsFor(Program::Kv);
   writeFile("d/member/snap/db", "keys");
-  EXPECT_FALSE(claimDirectory(flagsFor(Program::Etcd), **fs::openDirectory("d")));
-  EXPECT_EQ(readFile("d/member/snap/db"), "keys");
-  expectLike(linesOf(findUnusedData(flagsFor(Program::Etcd))),
-             "ignoring etcd's data in d/member: *");
+  EXPECT_FALSE(claimDirectory(flags, **fs::openDirectory("d")));
+  EXPECT_EQ(filesIn("d"), "member member/snap member/snap/db raftkv.owner ");
+  expectLike(linesOf(findUnusedData(flags)), "ignoring etcd's data in d/member: *");
+  std::filesystem::remove("d/member/snap/db");
+  EXPECT_FALSE(claimDirectory(flags, **fs::openDirectory("d")));
+  EXPECT_EQ(filesIn("d"), "member member/snap proxy raftkv.owner ");
+  expectLike(linesOf(findUnusedData(flags)), "ignoring the directory d/member: *");
+}
+
+TEST(OverlookedData, RaftetcdRejectsEtcdsDataBesideItsOwn) {
+  const auto start = [](Program program, const std::string& own,
+                        const std::string& file) {
+    return outcomeOf([&] {
+      writeFile("d/program");
+      writeFile("d/" + own);
+      writeFile("d/member/" + file);
+      rejectOverlookedData(flagsFor(program));
+    });
+  };
+  for (const char* file : {"snap/db", "wal/0.wal", "snap/0.snap", "member/snap/db"}) {
+    for (const char* own : {"0.wal", "identity"}) {
+      expectLike(start(Program::Etcd, own, file),
+                 "exit 1: d/member has etcd's data, * mv d/member d.from-etcd`*");
+    }
+  }
+  expectLike(start(Program::Etcd, "0.wal", "snap/notes"), "returned: ");
+  expectLike(start(Program::Kv, "0.wal", "snap/db"), "returned: ");
 }
 
 TEST(ForeignDirectory, AGuardThatWasMovedWithoutTheDataIsRejected) {
-  fs::MemoryDisk disk;
-  ASSERT_FALSE(saveGuard(disk));
-  expectLike(outcomeOf([&] { checkDataDirOwner(flagsFor(Program::Etcd), disk); }),
-             "exit 1: d/member is from another data directory, * — move the whole *");
+  for (const bool hasOwner : {false, true}) {
+    fs::MemoryDisk disk;
+    ASSERT_FALSE(hasOwner && claimDirectory(flagsFor(Program::Etcd), disk));
+    writeOldGuard(disk);
+    expectLike(outcomeOf([&] { checkDataDirOwner(flagsFor(Program::Etcd), disk); }),
+               "exit 1: d/member is from another data directory, * — move the whole *");
+  }
   fs::MemoryDisk restored;
   createFiles(restored, "raftkv.owner 0.wal");
-  ASSERT_FALSE(saveGuard(restored, 0x44));
+  writeOldGuard(restored, "44");
   for (const raft::NodeId id : {0x44U, 0x45U}) {
     ASSERT_FALSE(server::saveIdentity(restored, {id, 7}));
     expectLike(outcomeOf([&] { checkDataDirOwner(flagsFor(Program::Kv), restored); }),
@@ -158,6 +232,7 @@ TEST(OverlookedData, ANewDefaultDirectoryBesideAMembersDataIsRejected) {
       {"m.etcd/member/snap/db m.raftetcd/0.wal", "", "returned: ignoring * m.etcd: *"},
       {"m.etcd/member/snap/db", "m.raftetcd", "returned: \n"},
       {"m.etcd/notes other.etcd/member/snap/db m.raftkv/0.wal", "", "returned: \n"},
+      {"m.etcd/member/notes", "", "returned: \n"},
       {"m.raftetcd/0.wal", "", "returned: \n"},
       {"d.converting/identity", "d/", "exit 1: d/ has no data, * delete d.converting *"},
       {"d.converting/identity d/0.wal", "d", "returned: \n"}};

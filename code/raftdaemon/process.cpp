@@ -31,6 +31,7 @@
 #include "raftdaemon/snapshot_log.hpp"
 #include "raftdaemon/systemd.hpp"
 #include "raftdaemon/tls_flags.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "raftnet/sockets.hpp"
 #if STAGE >= SEAT
 #include "server/version/cluster_version.hpp"
@@ -39,6 +40,7 @@
 #include "server/version/etcd_snapshot.hpp"
 #endif
 #include "server/recovery/recovery.hpp"
+#include "server/recovery/restored.hpp"
 #include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
@@ -99,9 +101,9 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
   failPermanently(
       text(what, ": ", server::lostEntriesError().message(),
            evidence ? text(" (", *evidence, ")") : ""),
-      "if the other members have a quorum, remove this member and add it again with an "
-      "empty directory; otherwise keep all directories and run `snapshot restore` on "
-      "the directory of an intact member");
+      "save this directory; if the other members have a quorum, remove this member and "
+      "add it again with an empty directory; otherwise keep all directories and run "
+      "`snapshot restore` on the directory of an intact member");
 }
 
 [[noreturn]] void failAfterStop(const Flags& flags, fs::Directory& directory, Error why,
@@ -116,9 +118,10 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
   if (why == rafthttp::Errc::MemberRemoved) {
     failPermanently(
         text(what, ": ", why.message()),
-        "delete its directory and all copies, which must never be started again");
+        "never start its directory or a copy again; save a backup of the cluster before "
+        "you delete them");
   }
-  failOnDirectory(what, why, "replace the disk, then " + rejoinAdvice(isAlone));
+  failOnDirectory(what, why, rejoinAdvice(isAlone) + "; use a new disk");
 }
 
 // The checks of the identity and the start itself all need the stored data, which is read
@@ -131,6 +134,17 @@ std::optional<server::Diagnosis> diagnoseOwnData(const Flags& flags,
   auto found = server::diagnose(directory, known->id, flags.limits.segmentSize);
   if (!found) return std::nullopt;
   return *std::move(found);
+}
+
+// A member that has run in this directory still has its votes and entries, so a hung peer
+// need not delay it. At any other start, a slow peer may have the only evidence that the
+// member must not run.
+rafthttp::PeerWait peerWaitAtStart(fs::Directory& directory,
+                                   const server::Diagnosis* stored) {
+  const auto known = server::loadIdentity(directory);
+  const bool isRestart = known && hasRaftState(directory) &&
+                         !server::isUnusedRestore(directory, known->id, stored);
+  return isRestart ? rafthttp::PeerWait::Brief : rafthttp::PeerWait::Full;
 }
 
 std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& directory,
@@ -163,20 +177,22 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
       .maxLearners = flags.maxLearners,
       .strictReconfigCheck = flags.strictReconfigCheck};
   options.limits.savesAside = true;  // heartbeats can't wait for a big snapshot
+  const rafthttp::PeerWait wait = peerWaitAtStart(directory, stored);
+  const auto asking = [&] { return withPeerWait(options.peer, wait); };
 #if STAGE >= SEAT
   options.peer.version += flags.data;
   options.peer.version =
-      server::decideClusterVersion(members, options.peer).value_or(options.peer.version);
+      server::decideClusterVersion(members, asking()).value_or(options.peer.version);
   options.peer.versionNow = flags.version;
   // A witness publishes its name itself, in etcd's format.
   if (programOf(flags) == Program::Witness) options.name = {};
 #endif
   const auto identity =
-      resolveIdentity(flags, directory, members, options.peer, signal, listener, stored);
+      resolveIdentity(flags, directory, members, asking(), signal, listener, stored);
   options.peer.id = identity.id;
   options.peer.clusterId = identity.clusterId;
   if (flags.initialClusterState == "new") options.members = members;
-  if (options.members.empty()) options.others = askForOthers(members, options.peer);
+  if (options.members.empty()) options.others = askForOthers(members, asking());
   auto started = server::Server::start(directory, std::move(options), application,
                                        std::move(diagnosis));
   if (!started) {

@@ -20,6 +20,7 @@
 #include "raftdaemon/child_process_test.hpp"
 #include "raftdaemon/scripted_peer_test.hpp"
 #include "raftdaemon/systemd.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/urls.hpp"
 
 namespace raftdaemon::test {
@@ -121,7 +122,7 @@ TEST(MemberProcess, ServesPeersAndClientsUntilSigtermAndThenRemovesItsSockets) {
   expectLike(outcome, "* (one) became leader *");
   expectLike(outcome, "*INFO  saved snapshot *");
   expectLike(files,
-             "notify var var/d *.wal *var/d/identity var/d/lock var/d/member "
+             "notify var var/d *.wal *var/d/identity var/d/lock var/d/proxy "
              "var/d/raftkv.owner ");
 }
 
@@ -161,7 +162,7 @@ TEST(MemberProcess, ARemovedMemberExitsPermanentlyWithoutDraining) {
     member.run();
   };
   expectLike(outcomeWithThreads(run),
-             "exit 65: *ERROR *: one has stopped: * — delete its directory and all *");
+             "exit 65: *ERROR *: one has stopped: * — never start *; save a backup *");
 }
 
 TEST(MemberProcess, AMemberWhoseLogCannotGrowExitsWithARemedyForARestart) {
@@ -341,7 +342,7 @@ void listenSilently(const std::string& name) {
 
 TEST(MemberProcess, HungPeersAreLoggedAndDelayARestartLessThanOneRequestTimeout) {
   const auto restart = [] {
-    const MemberList members = {memberAt(0x44, "one"), memberAt(0x45, "two"),
+    const MemberList members = {published(memberAt(0x44, "one")), memberAt(0x45, "two"),
                                 memberAt(0x46, "hung"), memberAt(0x47, "stuck")};
     storeMember(**makeDirectory("d"), {0x44, 0x77}, members);
     writeFile("d/restored");
@@ -359,6 +360,92 @@ TEST(MemberProcess, HungPeersAreLoggedAndDelayARestartLessThanOneRequestTimeout)
       "exit 0: *unix:hung has not responded*unix:stuck has not responded*quick\n*");
 }
 
+// The member "one" starts beside "slow", which responds only after a brief wait has
+// ended, and beside "quick", which is down unless the test gives it a script.
+class SlowPeerAtStart : public testing::Test {
+ protected:
+  static constexpr const char* kCluster = "one=unix:one,quick=unix:quick,slow=unix:slow";
+
+  std::string start(const std::string& state) {
+    return outcomeWithThreads([&] {
+      if (!stored_.empty()) storeMember(**makeDirectory("d"), {1, 7}, stored_);
+      if (isRestored_) writeFile("d/restored");
+      const auto slow = startPeer(slow_);
+      const auto quick = quick_.url.empty() ? nullptr : startPeer(quick_);
+      MemberProcess member(base::text("--initial-cluster-token t --initial-cluster ",
+                                      kCluster, " --initial-cluster-state ", state));
+      print("started as " + raft::hex(member.start().peer().id));
+      std::_Exit(0);
+    });
+  }
+
+  const MemberList unused_ = {memberAt(1, "one"), memberAt(2, "quick"),
+                              memberAt(3, "slow")};
+  const MemberList used_ = {published(unused_[0]), unused_[1], unused_[2]};
+  PeerScript slow_{.url = "unix:slow",
+                   .clusterId = 7,
+                   .members = used_,
+                   .delay = rafthttp::kSlowPeerWait * 7 / 5};
+  PeerScript quick_;
+  MemberList stored_;
+  bool isRestored_ = false;
+};
+
+TEST_F(SlowPeerAtStart, StopsAFounderThatHasLostItsLog) {
+  slow_.members = *server::initialCluster(kCluster, "t");
+  slow_.clusterId = server::identityOf("one", slow_.members)->clusterId;
+  for (server::MemberInfo& member : slow_.members) member = published(member);
+  quick_ = {.url = "unix:quick", .term = "0"};  // it has lost its log too
+  expectLike(start("new"), "exit 65: *one has been a member before*");
+}
+
+TEST_F(SlowPeerAtStart, StopsAFounderThatWasAdded) {
+  quick_ = {.url = "unix:quick", .term = "0"};
+  expectLike(start("new"), "exit 1: *was added to a cluster that is already running*");
+}
+
+TEST_F(SlowPeerAtStart, IdentifiesAndStopsAJoinerThatHasLostItsLog) {
+  expectLike(start("existing"), "exit 65: *one has been a member before*");
+}
+
+TEST_F(SlowPeerAtStart, StopsAJoinerThatCannotReadItsFormat) {
+  slow_.version = "3.6.0-reads.9+raftkv.9";
+  expectLike(start("existing"), "exit 1: *the other members have newer data*");
+}
+
+TEST_F(SlowPeerAtStart, StopsASecondRestore) {
+  stored_ = unused_;
+  isRestored_ = true;
+  expectLike(start("existing"), "exit 1: *d was restored again*");
+}
+
+TEST_F(SlowPeerAtStart, StopsARestoredMemberBesideTheOldCluster) {
+  stored_ = unused_;
+  isRestored_ = true;
+  slow_.clusterId = 8;
+  expectLike(start("existing"), "exit 1: *stop the members of the old cluster*");
+}
+
+TEST_F(SlowPeerAtStart, StopsTheRestartOfAnEarlierRestore) {
+  stored_ = used_;
+  isRestored_ = true;
+  slow_.members = unused_;
+  quick_ = {"unix:quick", 7, unused_};
+  expectLike(start("existing"), "exit 1: *d is from an earlier restore*");
+}
+
+TEST_F(SlowPeerAtStart, ConfirmsTheClusterIdThatAnotherPeerDenies) {
+  stored_ = used_;
+  quick_ = {"unix:quick", 8, used_};
+  expectLike(start("existing"), "exit 0: *started as 1\n*");
+}
+
+TEST_F(SlowPeerAtStart, ConfirmsAPeerUrlThatWasUpdatedWhileTheMemberWasDown) {
+  stored_ = used_;
+  stored_[0].peerUrls = {"unix:old"};
+  expectLike(start("existing"), "exit 0: *started as 1\n*");
+}
+
 TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {
   const struct {
     void (*prepare)();
@@ -373,13 +460,16 @@ TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {
        "exit 1: --data-dir d: * — use a directory that this user can write to\n", "*"},
       {[] { writeFile("d/restoring"); }, "exit 1: d is incomplete*", "d d/restoring "},
       {[] { writeFile("d/member"); }, "exit 1: d belongs to etcd*", "d d/member "},
+      {[] { std::filesystem::create_directories("d/member/snap"); },
+       "exit 1: d/member is a directory without data — * move it out of d\n",
+       "d d/member d/member/snap "},
       {[] {
          writeFile("d/lock");
          writeFile("d/raftetcd.owner");
        },
        "exit 1: d belongs to raftetcd*", "*"},
       {[] { writeFile("d/0000000000000000-0000000000000000.wal", std::string(99, 'x')); },
-       "exit 65: d/0*0.wal*: * — nothing was changed; *", "*"}};
+       "exit 65: d/0*0.wal*: * — nothing was changed; save this directory; *", "*"}};
   for (const auto& each : cases) {
     const auto start = [&each] {
       each.prepare();

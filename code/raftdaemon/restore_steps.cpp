@@ -11,7 +11,6 @@
 #include "raftdaemon/process.hpp"
 #if STAGE >= API
 #include "raftdaemon/data_dir.hpp"
-#include "raftdaemon/owner.hpp"
 #endif
 #include "raftdaemon/fatal.hpp"
 #include "server/recovery/backup.hpp"
@@ -136,9 +135,7 @@ void writeDataDirectory(const std::string& source, const Flags& flags,
     }
 #if STAGE >= API
     if (const Error failure = write(directory)) return failure;
-    const auto identity = server::loadIdentity(directory);
-    const Error failure = saveGuard(directory, identity ? identity->id : raft::kNone);
-    return failure ? failure : claimDirectory(flags, directory);
+    return claimDirectory(flags, directory);
 #else
     return write(directory);
 #endif

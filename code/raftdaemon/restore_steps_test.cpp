@@ -161,14 +161,14 @@ TEST(WriteDataDirectory, LocksClaimsAndMarksTheDirectory) {
       "Restored 3 keys into d. Start one with the same flags.\nWarning: *";
   std::string files;
   expectLike(outcomeOf([] { restoreFrom("d2"); }, &files), restored);
-  EXPECT_EQ(files, "d d/data d/lock d/member d/raftkv.owner d/restored ");
+  EXPECT_EQ(files, "d d/data d/lock d/proxy d/raftkv.owner d/restored ");
   const auto afterFailedStart = [] {
     writeFile("d/lock");
     writeFile("d/program", "raftetcd 1\n");
     restoreFrom("d/backup");
   };
   expectLike(outcomeOf(afterFailedStart, &files), restored);
-  EXPECT_EQ(files, "d d/data d/lock d/member d/raftkv.owner d/restored ");
+  EXPECT_EQ(files, "d d/data d/lock d/proxy d/raftkv.owner d/restored ");
   const auto onNewFileSystem = [] {
     writeFile("d/lost+found");
     restoreFrom("backup");

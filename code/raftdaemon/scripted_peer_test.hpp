@@ -1,14 +1,17 @@
 // The surroundings of a starting member: peers with fixed responses, and stored data.
 #pragma once
 
+#include <chrono>
 #include <cstdint>
 #include <functional>
 #include <memory>
 #include <string>
+#include <tuple>
 #include <utility>
 #include <vector>
 
 #include "base/check.hpp"
+#include "csp/timer.hpp"
 #include "rafthttp/listener.hpp"
 #include "server/recovery/backup.hpp"
 #include "server/storage/state.hpp"
@@ -26,18 +29,21 @@ struct PeerScript {
 
   // Runs for each request for the members. If it returns false, the response is 503.
   std::function<bool()> isReady = {};
+  std::chrono::milliseconds delay = {};  // of each response
+  std::string term = "2";
 };
 
 // Serves /version and /members until the result is destroyed.
 inline std::unique_ptr<rafthttp::Listener> startPeer(const PeerScript& script) {
   auto http = rafthttp::newServer({});
   const auto respond = [script](const httplib::Request& request, httplib::Response& out) {
+    if (script.delay.count() > 0) std::ignore = csp::after(script.delay).recv();
     out.status = 200;
     if (request.path == "/version") {
       out.body = R"({"etcdserver":")" + script.version + "\"}";
     } else if (request.path == "/members" && (!script.isReady || script.isReady())) {
       out.set_header("X-Etcd-Cluster-ID", raft::hex(script.clusterId));
-      out.set_header(server::kTermHeader, "2");
+      out.set_header(server::kTermHeader, script.term);
       out.body = server::toJson(script.members);
     } else {
       out.status = 503;

@@ -143,12 +143,13 @@ class BackgroundQueries {
 
   std::vector<std::optional<httplib::Response>> get(
       const std::vector<std::vector<std::string>>& peers, const Config& config,
-      const std::string& path) {
+      const std::string& path, PeerWait wait) {
     std::vector<PeerQuery> round;
     for (const std::vector<std::string>& urls : peers) {
       PeerQuery& peer = round.emplace_back();
       for (const std::string& url : urls) {
-        if (auto query = start(url, config.tls, path)) peer.push_back(std::move(query));
+        if (wait == PeerWait::Brief && isOverdue(url)) continue;
+        peer.push_back(start(url, config.tls, path));
       }
     }
     const Moment begin = csp::Clock::now();
@@ -158,26 +159,33 @@ class BackgroundQueries {
                     base::text("the peer at ", url, " has not responded within ",
                                kSlowPeerWait.count(), " ms"));
     }
-    await(round, begin + kSilentPeersWait);
+    if (wait == PeerWait::Brief) {
+      await(round, begin + kSilentPeersWait);
+    } else {
+      awaitAll(round);
+    }
     return responsesOf(round);
   }
 
  private:
-  // Returns null if the URL is skipped, or if no thread can be created.
+  bool isOverdue(const std::string& url) {
+    const csp::MutexLock lock(lock_);
+    return std::ranges::any_of(queries_, [&url](const auto& earlier) {
+      return earlier->url == url && earlier->isOverdue(csp::Clock::now());
+    });
+  }
+
   std::shared_ptr<BackgroundQuery> start(const std::string& url, const TlsInfo& tls,
                                          const std::string& path) {
-    const csp::MutexLock lock(lock_);
-    for (const auto& earlier : queries_) {
-      if (earlier->url == url && earlier->isOverdue(csp::Clock::now())) return nullptr;
-    }
     auto query = std::make_shared<BackgroundQuery>(
         BackgroundQuery{.url = url, .client = clients_.borrow(url, tls)});
     try {
+      const csp::MutexLock lock(lock_);
       query->thread = csp::Thread([this, own = query.get(), path] { run(*own, path); });
+      queries_.push_back(query);
     } catch (const std::system_error&) {
-      return nullptr;
+      run(*query, path);  // a lack of threads must not make the peer count as down
     }
-    queries_.push_back(query);
     return query;
   }
 
@@ -209,6 +217,13 @@ class BackgroundQueries {
         }
       }
       if (isComplete || !lock.waitUntil(changed_, limit)) return;
+    }
+  }
+
+  void awaitAll(const std::vector<PeerQuery>& round) {
+    csp::MutexLock lock(lock_);
+    for (const PeerQuery& peer : round) {
+      while (settledAt(peer) == Moment::max()) lock.wait(changed_);
     }
   }
 
@@ -257,18 +272,28 @@ class BackgroundQueries {
   std::set<std::string> silent_ RAFT_GUARDED_BY(lock_);  // logged, with no response since
 };
 
-struct ClientPool {
+struct SharedClients {
   IdleClients idle;
   BackgroundQueries queries{idle};
+};
+
+struct ClientPool {
+  std::shared_ptr<SharedClients> shared = std::make_shared<SharedClients>();
+  PeerWait wait = PeerWait::Full;
 };
 
 std::shared_ptr<ClientPool> newClientPool() {
   return std::make_shared<ClientPool>();
 }
 
+Config withPeerWait(Config config, PeerWait wait) {
+  config.clients = std::make_shared<ClientPool>(ClientPool{config.clients->shared, wait});
+  return config;
+}
+
 std::shared_ptr<httplib::Client> borrowClient(const Config& config,
                                               const std::string& url) {
-  return config.clients->idle.borrow(url, config.tls);
+  return config.clients->shared->idle.borrow(url, config.tls);
 }
 
 httplib::Result getFromAnyUrl(const std::vector<std::string>& urls, const Config& config,
@@ -282,7 +307,7 @@ httplib::Result getFromAnyUrl(const std::vector<std::string>& urls, const Config
 std::vector<std::optional<httplib::Response>> getFromPeers(
     const std::vector<std::vector<std::string>>& peers, const Config& config,
     const std::string& path) {
-  return config.clients->queries.get(peers, config, path);
+  return config.clients->shared->queries.get(peers, config, path, config.clients->wait);
 }
 
 void callConcurrently(std::size_t count, const std::function<void(std::size_t)>& call) {

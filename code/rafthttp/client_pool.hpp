@@ -31,15 +31,26 @@ std::shared_ptr<httplib::Client> borrowClient(const Config& config,
 httplib::Result getFromAnyUrl(const std::vector<std::string>& urls, const Config& config,
                               const std::string& path);
 
-/// How long getFromPeers waits for the slower peers after the fastest one.
+/// The time after which getFromPeers logs a peer as slow.
 inline constexpr std::chrono::milliseconds kSlowPeerWait{500};
-/// How long getFromPeers waits if all peers are silent.
+/// How long PeerWait::Brief lasts if all peers are silent.
 inline constexpr std::chrono::milliseconds kSilentPeersWait{2000};
 
+/// How long getFromPeers waits for a peer.
+enum class PeerWait {
+  /// Waits until the request has ended or timed out. A new Config has this setting.
+  Full,
+  /// Waits until kSlowPeerWait after the fastest peer. Later calls skip a slow URL until
+  /// it responds, or until a second after the request has failed. A slow peer then looks
+  /// like a peer that is down, so no decision about safety may depend on its response.
+  Brief,
+};
+
+/// Returns a copy of `config` that has the setting `wait`, and shares the connections.
+Config withPeerWait(Config config, PeerWait wait);
+
 /// Sends GET `path` to all URLs of all `peers` at once, and returns each peer's response,
-/// or nothing if the peer is down or too slow. Logs a URL that does not respond within
-/// kSlowPeerWait. Later calls skip that URL until it responds, or until a second after
-/// the request has failed, so a series of calls waits for a hung peer only once.
+/// or nothing if the peer has not responded within the PeerWait of `config`.
 std::vector<std::optional<httplib::Response>> getFromPeers(
     const std::vector<std::vector<std::string>>& peers, const Config& config,
     const std::string& path);

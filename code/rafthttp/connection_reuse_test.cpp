@@ -218,8 +218,9 @@ TEST(GetFromPeers, WaitsForHungPeersOnceAndLogsEachOfThem) {
   std::vector<std::vector<std::string>> peers;
   for (const PortServer& server : servers) peers.push_back({server.url()});
   std::string log;
-  const Config config{
-      .logger = [&](raft::Level, const std::string& line) { log += line + "\n"; }};
+  const Config config = withPeerWait(
+      {.logger = [&](raft::Level, const std::string& line) { log += line + "\n"; }},
+      PeerWait::Brief);
   for (int round = 0; round < 12; ++round) {
     EXPECT_FALSE(getFromPeers(peers, config, "/hang").at(0));
   }
@@ -235,6 +236,19 @@ TEST(GetFromPeers, WaitsForHungPeersOnceAndLogsEachOfThem) {
     const auto responses = getFromPeers(peers, config, "/hang");
     return responses[0] && !responses[1] && responses[3];
   }));
+}
+
+TEST(GetFromPeers, ByDefaultWaitsForAPeerThatABriefCallHasGivenUpOn) {
+  const PortServer slow;
+  const std::vector<std::vector<std::string>> peers = {{slow.url()}, {"unix:absent"}};
+  const Config config;
+  EXPECT_FALSE(getFromPeers(peers, withPeerWait(config, PeerWait::Brief), "/hang")[0]);
+  csp::Thread releaser([&] {
+    std::ignore = csp::after(kSilentPeersWait + kSlowPeerWait / 2).recv();
+    slow.release();
+  });
+  EXPECT_TRUE(getFromPeers(peers, config, "/hang")[0]);
+  releaser.join();
 }
 
 TEST(GetFromPeers, OneRespondingUrlOfAPeerSuffices) {

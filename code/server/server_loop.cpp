@@ -10,6 +10,7 @@
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "fs/replace.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"
 #include "server/server.hpp"
 #if STAGE >= PERFORMANCE
@@ -187,7 +188,9 @@ void Server::monitor() {
 // The leader activates a new format when all members read it.
 void Server::monitorFormats() {
   if (!driver_->wantsNewFormat()) return;
-  const auto entry = driver_->newFormatEntry(askVersions(members(), options_.peer));
+  // A missing response only postpones the format, and this thread has other work.
+  const auto peer = rafthttp::withPeerWait(options_.peer, rafthttp::PeerWait::Brief);
+  const auto entry = driver_->newFormatEntry(askVersions(members(), peer));
   if (entry) proposeOwnEntry(*entry);
 }
 

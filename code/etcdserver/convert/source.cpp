@@ -134,8 +134,8 @@ MaybeProblem completeHardState(const std::string& logPath, Source& source) {
 
 Problem damaged(const std::string& what) {
   return {what,
-          "remove this member from its cluster and add it again with an empty directory; "
-          "if it is the only member, restore a backup"};
+          "save this directory, then remove this member from its cluster and add it "
+          "again with an empty directory; if it is the only member, restore a backup"};
 }
 
 Problem unreadable(const std::string& path, Error why) {

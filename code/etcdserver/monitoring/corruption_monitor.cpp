@@ -56,7 +56,7 @@ std::vector<Comparison> compareInTurn(const Service& service, CorruptionCheck ch
 }
 
 // The client ports stay closed during this check. A request for a hash has a long
-// timeout, so a quick request first finds the peers that hang, which are skipped.
+// timeout, so an ordinary request first finds the peers that hang, which are skipped.
 std::vector<Comparison> compareAtStart(const Service& service, const Hashes& hashes,
                                        const std::vector<server::MemberInfo>& peers) {
   const rafthttp::Config& config = service.server.peer();
@@ -103,9 +103,11 @@ void CorruptionMonitor::checkAtStart() {
   const std::string what =
       base::text("member ", raft::hex(self), " found data inconsistency with peers");
   if (corrupt == std::vector{self}) {
-    raftdaemon::failPermanently(what,
-                                "remove this member with `etcdctl member remove`, and "
-                                "add it again with an empty data directory");
+    raftdaemon::failPermanently(
+        what,
+        "save this directory, because the majority may be wrong; if the peers have the "
+        "right data, remove this member with `etcdctl member remove`, and add it again "
+        "with an empty data directory");
   }
   if (corrupt == std::vector{raft::kNone}) {
     raftdaemon::fail(what,

@@ -3,7 +3,9 @@
 
 #include <gmock/gmock.h>
 
+#include "etcdserver/peers/peer_routes.hpp"
 #include "etcdserver/testing/members_test.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "server/testing/fake_peer_test.hpp"
 
 namespace etcdserver::test {
@@ -112,6 +114,44 @@ TEST(PeerDigests, ByDefaultAMemberThatMayBeBehindAsksNoEtcd) {
   const EtcdWithOtherKeys etcd("7");
   compareOnce(etcds, CorruptionCheck::Default, etcd.member());
   EXPECT_EQ(etcd.requests, 0);
+}
+
+// The peer may have applied entries that the failed read would have waited for.
+TEST(PeerDigests, APeerThatIsAheadDiffersOnlyIfTheReadSucceeds) {
+  Etcds etcds(2);
+  const server::test::FakePeer ahead("3.5.1", [](httplib::Server& routes) {
+    routes.Post(rafthttp::kHashPath, [](const auto&, httplib::Response& response) {
+      response.set_content(R"({"header":{"revision":9},"hash":1,"compact_revision":5})",
+                           "application/json");
+    });
+  });
+  const server::MemberInfo peer{.id = 9, .peerUrls = {ahead.url()}};
+  raftdaemon::Flags flags{.electionTimeout = 10'000};
+  const Service service{flags, etcds.server(1), etcds.store(1)};
+  PeerDigests digests(service, CorruptionCheck::Periodic, {});
+  EXPECT_EQ(digests.compareWith(peer).agreement(), Agreement::Different);
+  etcds.kill(2);
+  flags.electionTimeout = 10;
+  EXPECT_EQ(digests.compareWith(peer).agreement(), Agreement::Skipped);
+}
+
+TEST(CorruptionMonitor, TheInitialCheckIncludesASlowPeer) {
+  const server::test::FakePeer slow("", [](httplib::Server& routes) {
+    routes.Get("/version", [](const auto&, auto&) {
+      (void)csp::after(rafthttp::kSilentPeersWait + rafthttp::kSlowPeerWait / 2).recv();
+    });
+  });
+  Etcds etcds(1, {.corruption = {.comparisonMillis = 0}});
+  ASSERT_FALSE(etcds.server(1).changeMembers(
+      {}, raftpb::ConfChangeType::ConfChangeAddLearnerNode,
+      {.id = 9, .peerUrls = {slow.url()}, .isLearner = true}));
+  raftdaemon::Flags flags{.corruption = {.comparisonMillis = 0}};
+  flags.corruption.checksAtStart = true;
+  const Service service{flags, etcds.server(1), etcds.store(1)};
+  const Hashes hashes(service);
+  const CorruptionMonitor monitor(service, hashes);
+  EXPECT_EQ(slow.requests(kSumPath), 1);
+  etcds.server(1).stop();
 }
 
 TEST(CorruptionMonitor, ByDefaultAMismatchSetsAMetricButRaisesNoAlarm) {

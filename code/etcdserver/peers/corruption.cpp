@@ -98,7 +98,8 @@ void ComparisonHistory::record(raft::NodeId peer, const Comparison& comparison) 
     known = found;
     logger_(raft::Level::Failure,
             base::text("data mismatch with member ", raft::hex(peer), ": ", found.reason,
-                       "; replace the member that differs from the majority"));
+                       "; save a backup of every member before you replace one, because "
+                       "the majority may be wrong"));
   }
   if (hasDiffered && !state.differs()) {
     logger_(raft::Level::Info,

@@ -108,9 +108,11 @@ TEST_F(ComparisonHistoryTest, AMismatchIsLoggedOnceAndLastsUntilItIsDisproved) {
     EXPECT_TRUE(isMismatch());
     history_.record(0xab, {.keys = {Agreement::Equal, 10}});
     EXPECT_FALSE(isMismatch());
-    EXPECT_THAT(lines_, testing::ElementsAre(
-                            testing::StartsWith("data mismatch with member ab: why; "),
-                            "member ab has the same data again"));
+    EXPECT_THAT(
+        lines_,
+        testing::ElementsAre(
+            testing::StartsWith("data mismatch with member ab: why; save a backup"),
+            "member ab has the same data again"));
   }
   EXPECT_THAT(history_.metrics(),
               testing::EndsWith("total{To=\"ab\",result=\"equal\"} 4\n"

@@ -323,8 +323,8 @@ std::string describe(const Damage& damage, const std::string& path) {
 
 std::string remedyFor(fs::Directory& directory, const std::string& path) {
   std::string remedy =
-      "nothing was changed; if the other members have a quorum, remove this member and "
-      "add it again with an empty directory; otherwise keep this directory and run "
+      "nothing was changed; save this directory; if the other members have a quorum, "
+      "remove this member and add it again with an empty directory; otherwise run "
       "`snapshot restore` on a backup";
   auto files = snapshotFilesIn(directory);
   for (; files && !files->empty(); files->pop_back()) {

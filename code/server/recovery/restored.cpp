@@ -8,6 +8,7 @@
 #include <utility>
 #include <vector>
 
+#include "rafthttp/client_pool.hpp"
 #include "server/recovery/dry_run.hpp"
 #include "server/recovery/no_application.hpp"
 #include "server/recovery/recovery.hpp"
@@ -85,6 +86,13 @@ bool wasRestored(const fs::Directory& directory) {
   return contains(directory, kComplete);
 }
 
+bool isUnusedRestore(fs::Directory& directory, raft::NodeId id,
+                     const Diagnosis* diagnosis) {
+  if (!wasRestored(directory)) return false;
+  const std::optional<OwnView> view = readOwnView(directory, id, diagnosis);
+  return view && view->isUnused;
+}
+
 // The stored commit index may lag after a crash, and the only member of a cluster commits
 // every entry that it has. Server::start still knows only the committed URLs.
 std::optional<std::vector<MemberInfo>> storedMembers(fs::Directory& directory,
@@ -113,9 +121,15 @@ RestoreConflict findRestoreConflict(fs::Directory& directory, const Identity& id
   std::erase_if(voters, [&](const MemberInfo& each) {
     return each.id == identity.id || each.isLearner;
   });
+  const auto hasRecord = [&](const auto& theirs) { return hasRun(theirs, identity.id); };
+  auto lists = askEachForMembers(voters, peer);
+  // One record settles the question. Without one, a restart must wait for slow peers too.
+  if (!own->isUnused && std::ranges::none_of(lists, hasRecord)) {
+    lists = askEachForMembers(voters, withPeerWait(peer, rafthttp::PeerWait::Full));
+  }
   std::size_t withoutRecord = 0;
-  for (const std::vector<MemberInfo>& theirs : askEachForMembers(voters, peer)) {
-    if (hasRun(theirs, identity.id)) {
+  for (const std::vector<MemberInfo>& theirs : lists) {
+    if (hasRecord(theirs)) {
       return own->isUnused ? RestoreConflict::PeersAreOlder : RestoreConflict::None;
     }
     // A peer that knows other members is merely behind or ahead of this member.

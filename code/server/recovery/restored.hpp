@@ -30,6 +30,11 @@ bool isRestoreIncomplete(const fs::Directory& directory);
 /// Returns whether a restore has created `directory`.
 bool wasRestored(const fs::Directory& directory);
 
+/// Returns whether a restore has created `directory` for member `id`, and the log has not
+/// changed since. `diagnosis` is as for storedMembers.
+bool isUnusedRestore(fs::Directory& directory, raft::NodeId id,
+                     const Diagnosis* diagnosis = nullptr);
+
 /// Returns the members after all committed entries in the directory of member `id`, or
 /// after all entries if it is the only member. Changes nothing. Returns nothing if the
 /// log is damaged or is another member's. If `diagnosis` is the result of diagnose for

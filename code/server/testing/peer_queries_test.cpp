@@ -6,6 +6,8 @@
 #include <string>
 #include <vector>
 
+#include "csp/timer.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"
 #include "server/followed_version.hpp"
 #include "server/membership/peer_version.hpp"
@@ -125,6 +127,22 @@ TEST_F(PeerQueries, FormatsAreReadFromThePeersVersions) {
   EXPECT_EQ(newestFormatOf({member(2)}, config_), 0U);
   EXPECT_TRUE(allRead(2, {member(0), member(1)}, config_));
   EXPECT_FALSE(allRead(3, {member(0), member(1)}, config_));
+}
+
+TEST_F(PeerQueries, TheVersionOfASlowPeerCounts) {
+  const FakePeer slow("", [](httplib::Server& routes) {
+    routes.Get("/version", [](const auto&, httplib::Response& out) {
+      (void)csp::after(rafthttp::kSlowPeerWait * 7 / 5).recv();
+      out.set_content(R"({"etcdserver":"3.4.1"})", "application/json");
+    });
+  });
+  const Members all = {self_, member(0), {.id = 5, .peerUrls = {slow.url()}}};
+  EXPECT_TRUE(haveOtherData(all, config_, "+raftkv"));
+  peers_[0].reportVersion(rafthttp::withFormats("3.6.0", 2));
+  FollowedVersion followed;
+  followed.ask(all, config_);
+  EXPECT_EQ(followed.said(), "3.4.1");
+  EXPECT_FALSE(allRead(2, all, withPeerWait(config_, rafthttp::PeerWait::Brief)));
 }
 
 TEST_F(PeerQueries, PeerOfTheSameMinorVersionDoesNotLowerTheClusterVersion) {

@@ -124,7 +124,8 @@ std::string remedyForUnsupported(base::Error why) {
            "--enable-v2, and wait until its snapshots have replaced the log";
   }
   if (why == errorOf(Unsupported::NewerCluster)) {
-    return "replace this member with etcd, or with a newer release of raftetcd";
+    return "replace this member with etcd, or with a newer release of raftetcd; save its "
+           "directory first";
   }
   return "";
 }

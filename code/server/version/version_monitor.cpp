@@ -313,7 +313,8 @@ bool VersionMonitor::anEtcdIsDowngrading(const Versions& known) const {
     if (!isEtcd) continue;
     const auto response =
         rafthttp::getFromAnyUrl(member.peerUrls, options_.peer, kDowngradePath);
-    if (!response || response->body == "true") return true;  // in doubt, do not raise
+    // In doubt, do not raise. etcd responds with 500 if its linearizable read times out.
+    if (!response || response->status >= 500 || response->body == "true") return true;
   }
   return false;
 }

@@ -142,8 +142,22 @@ TEST_F(VersionMonitors, DoNotRaiseTheVersionWhileAnEtcdIsDowngrading) {
   runEtcd("3.6.0");
   peer_.set("/downgrade/enabled", {.body = "true"});
   EXPECT_EQ(step(), Entries());
+  peer_.set("/downgrade/enabled", {.status = 500});
+  EXPECT_EQ(step(), Entries()) << "the etcd's read has timed out";
   peer_.set("/downgrade/enabled", {.body = "false"});
   EXPECT_EQ(step(), setting({3, 6}));
+}
+
+TEST_F(VersionMonitors, DecideNoVersionWithoutAPeerThatRespondsTooLate) {
+  const csp::Cancellable held = csp::withCancel({});
+  const FakePeer late("3.4.1", [&held](httplib::Server& routes) {
+    routes.Get("/version",
+               [&held](const auto&, auto&) { (void)held.context.done().recv(); });
+  });
+  runEtcd("3.5.1");
+  add({.id = 3, .peerUrls = {late.url()}, .clientUrls = {"http://127.0.0.1:3"}});
+  EXPECT_EQ(step(), Entries());
+  held.cancel();
 }
 
 TEST_F(VersionMonitors, PublishChangedAttributesBesideAnEtcd) {

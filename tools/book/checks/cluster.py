@@ -100,13 +100,15 @@ def release_update_check(_: Context) -> Outcome:
     """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
     problems = []
     programs = {"raftkv": KvConnection, "raftetcd": etcds.EtcdConnection}
-    runs = list(product((older.SECOND, older.THIRD), programs.items()))
+    runs = list(product((older.SECOND, older.THIRD, older.FOURTH), programs.items()))
     for commit, (name, opener) in runs:
         old = older.unoptimised_program(commit, name)
         if not old:
             return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
         new = shared_build.program(stage_tree(), name)
-        found = release_update.verify_release(old, new, opener, commit == older.THIRD)
+        found = release_update.verify_release(old, new, opener, commit != older.SECOND)
+        if commit == older.FOURTH:
+            found += release_update.verify_fourth_release(old, new, opener)
         problems += [f"{commit[:8]}: {problem}" for problem in found]
     return Outcome(0 if problems else len(runs), len(problems), "\n".join(problems))
 

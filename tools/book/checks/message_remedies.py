@@ -120,11 +120,28 @@ def etcd_in_our_directory(sandbox: Sandbox) -> None:
     )
     for program in ("raftkv", "raftwitness"):
         members.begin([sandbox.member(program, "one", f"one.{program}")])
-        wait_until((sandbox.folder / f"one.{program}" / "member").exists, f"{program} has started")
+        wait_until((sandbox.folder / f"one.{program}" / "proxy").exists, f"{program} has started")
         sandbox.close()
     for directory in ("restored", *(f"one.{program}" for program in PROGRAMS)):
         done = process.run(sandbox.etcd("one", directory).command, timeout=TIMEOUT)
-        require(not done.ok and "not a directory" in done.output, f"{directory}: {done.tail(1)}")
+        require(not done.ok and "proxy" in done.output, f"{directory}: {done.tail(1)}")
+        require(not (sandbox.folder / directory / "member").exists(), f"{directory} has `member`")
+
+
+def etcds_data_moved_in(sandbox: Sandbox) -> None:
+    """A procedure for etcd moves `member` into raftetcd's directory. Both stores survive."""
+    etcd = _filled_by_etcd(sandbox, "etcd's data")
+    [member] = sandbox.filled("raftetcd")
+    put(member, f"k{KEYS}", f"value{KEYS}")
+    sandbox.close()
+    (etcd.folder / "member").rename(member.folder / "member")
+    message = sandbox.rejected(member.command, "member has etcd's data", member.folder)
+    for command in re.findall(r"`([^`]+)`", message):
+        sandbox.shell(command)
+    for each, count in ((member, KEYS + 1), (sandbox.member("raftetcd", "one", "NEW"), KEYS)):
+        members.begin([each])
+        require_keys(each, count)
+        sandbox.close()
 
 
 def default_directory(sandbox: Sandbox) -> None:

@@ -23,6 +23,7 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.witness_directory,
         message_remedies.etcd_directory,
         message_remedies.etcd_in_our_directory,
+        message_remedies.etcds_data_moved_in,
         message_remedies.default_directory,
         message_remedies.deleted_segment,
         message_remedies.program_file,

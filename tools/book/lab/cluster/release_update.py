@@ -4,6 +4,7 @@ a key. The checks `update` and `release-update` run these scenarios."""
 from __future__ import annotations
 
 import json
+import shutil
 import signal
 import tempfile
 import threading
@@ -27,6 +28,7 @@ from weave.digests import digest
 
 TIMEOUT_SECONDS = 30.0  # for one request, with its retries
 KEYS = 12  # the number of keys that each step writes
+MAX_KEYS = 2000  # ends a scenario that writes until a snapshot appears
 WRITERS, KEYS_PER_WRITER = 3, 50  # the clients that write concurrently with a rolling update
 FORMAT_GRACE = 1.0  # seconds in which a premature switch to the new format would happen
 FLAGS = ("--heartbeat-interval", "30", "--election-timeout", "300", "--snapshot-count", "10")
@@ -61,11 +63,20 @@ def verify_first_release(old: Path, new: Path) -> list[str]:
 def verify_release(old: Path, new: Path, opener: Opener, has_same_format: bool) -> list[str]:
     """Runs the scenarios that apply to the program `old`, and returns the violations.
     `has_same_format` says that `old` has users and can read everything that `new` writes."""
+    if len({process.run([program, "--version"]).output for program in (old, new)}) == 1:
+        return [f"{new.name} has the version of an earlier release: raise kRelease"]
     cluster_class = _ClusterWithUsers if has_same_format and opener is EtcdConnection else _Cluster
     scenarios = (
         [_Cluster.roll_back, _Cluster.restore] if has_same_format else [_Cluster.update_one_by_one]
     )
     return _run(partial(cluster_class, old, new, opener), _Cluster.update_all_at_once, *scenarios)
+
+
+def verify_fourth_release(old: Path, new: Path, opener: Opener) -> list[str]:
+    """Runs the further scenarios of the release whose guard against etcd is named `member`."""
+    cluster_class = _ClusterWithUsers if opener is EtcdConnection else _Cluster
+    create = partial(cluster_class, old, new, opener)
+    return _run(create, _Cluster.send_snapshots, _Cluster.replace_guard)
 
 
 def _run(create: Callable[[Path], _Cluster], *scenarios: Callable[[_Cluster], None]) -> list[str]:
@@ -175,6 +186,53 @@ class _Cluster:
         programs = (self.new, self.old, self.new)
         self._replace([(member, program) for program in programs for member in self.members])
 
+    def send_snapshots(self) -> None:
+        """A member of each release catches up from a snapshot of the other release."""
+        *senders, late = self.members
+        for member in self.members:
+            member.command += ["--snapshot-catchup-entries", "1"]
+        for sender, receiver in ((self.old, self.new), (self.new, self.old)):
+            late.end(signal.SIGKILL)
+            self._restart(senders, sender)
+            for _ in range(3):  # the first snapshots may precede the late member's last entry
+                self._write_until_snapshots(senders)
+            late.log.unlink()
+            self._restart([late], receiver)
+            if "restored snapshot" not in late.log.read_text(encoding="utf-8"):
+                raise Refusal(f"{late.name} has caught up without a snapshot")
+            self._restart([late], sender)  # opens the snapshot as the receiver has stored it
+
+    def _write_until_snapshots(self, running: list[Member]) -> None:
+        before = {member.name: max(member.folder.glob("*.snap")) for member in running}
+        while any(max(each.folder.glob("*.snap")) == before[each.name] for each in running):
+            if len(self.written) > MAX_KEYS:
+                raise Refusal("the members write no snapshots")
+            self._write(running[0])
+
+    def replace_guard(self) -> None:
+        """Each update removes the old guard, which alone does not start a member."""
+        member = self.members[0]
+        old_guard = (member.folder / "member").read_bytes()
+        for program in (self.new, self.old, self.new):
+            self._restart([member], program)
+            guards = {file.name for file in member.folder.iterdir()} & {"member", "proxy"}
+            if guards != ({"proxy"} if program == self.new else {"member", "proxy"}):
+                raise Refusal(f"{program} has left the guards {sorted(guards)}")
+        self.kill()
+        shutil.rmtree(member.folder)
+        member.folder.mkdir()
+        (member.folder / "member").write_bytes(old_guard)
+        _require_rejection(member.command, "contains no data")
+
+    def _restart(self, some: list[Member], program: Path) -> None:
+        for member in some:
+            member.end(signal.SIGKILL)
+        for member in some:
+            member.command[0] = program
+            member.start()
+        for member in some:
+            self._verify(member)
+
     def restore(self) -> None:
         """Each release restores a backup and a directory that the other release has written."""
         for program in (self.new, self.old):
@@ -217,12 +275,7 @@ class _Cluster:
     def update_all_at_once(self) -> None:
         """Restarts all members with the new program at once, so all keys must come from the data
         directories."""
-        self.kill()
-        for member in self.members:
-            member.command[0] = self.new
-            member.start()
-        for member in self.members:
-            self._verify(member)
+        self._restart(self.members, self.new)
         self._write(self.members[0])
 
     def kill(self) -> None:
