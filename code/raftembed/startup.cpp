@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "csp/timer.hpp"
 #include "fs/replace.hpp"
+#include "rafthttp/client_pool.hpp"
 #include "rafthttp/ids.hpp"
 #include "server/membership/identity.hpp"
 #include "server/recovery/recovery.hpp"
@@ -33,6 +34,7 @@ constexpr std::size_t kMaxOwnerBytes = 4096;
 constexpr std::uint64_t kSegmentBytes = 4U << 20U;
 constexpr std::chrono::milliseconds kPeerRetryInterval{50};
 constexpr const char* kReplace =
+    "save the old directory, "
     "remove this replica from the cluster, and add it again with an empty directory";
 
 class Startup {
@@ -226,7 +228,8 @@ std::string Startup::startServer() {
   if (founder_ == identity_) {
     settings.members = listed_;
   } else {
-    settings.others = server::askForOthers(listed_, peer_);
+    const auto wait = hasLog_ ? rafthttp::PeerWait::Brief : rafthttp::PeerWait::Full;
+    settings.others = server::askForOthers(listed_, withPeerWait(peer_, wait));
   }
   auto started = server::Server::start(directory, std::move(settings), adapter_);
   if (!started) {
@@ -258,7 +261,8 @@ std::string start(const Options& options, Adapter& adapter, const raft::Logger& 
 
 std::string describeFailure(const Options& options, Error error) {
   if (error == rafthttp::Errc::MemberRemoved) {
-    return text(options.url, " was removed from the cluster; delete ", options.directory);
+    return text(options.url, " was removed from the cluster; never open ",
+                options.directory, " again, and save it until the cluster has a backup");
   }
   if (error == std::errc::device_or_resource_busy) {
     return text(options.directory,
