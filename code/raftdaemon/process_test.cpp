@@ -190,13 +190,15 @@ TEST(MemberProcess, AMemberThatHasLostEntriesExitsPermanently) {
                                        .commit = 99});
     member.run();
   };
-  expectLike(outcomeWithThreads(run),
-             "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — if *");
+  expectLike(
+      outcomeWithThreads(run),
+      "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — save *");
   const auto restart = [] {
     writeFile("d/lost-entries", "evidence\n");
     MemberProcess().start();
   };
-  expectLike(outcomeWithThreads(restart), "exit 65: d/lost-entries: * (evidence) — if *");
+  expectLike(outcomeWithThreads(restart),
+             "exit 65: d/lost-entries: * (evidence) — save *");
 }
 
 TEST(MemberProcess, AJoiningMemberTakesItsIdentityAndTheOldestVersionFromItsPeers) {
