@@ -49,6 +49,17 @@ TEST(HttpOverHttp2, AHandlerSeesTheParametersHeadersAndBody) {
   EXPECT_EQ(served.next().header("X-Name"), "") << "that was another request's header";
 }
 
+TEST(HttpOverHttp2, ARequestThatExpectsContinueGets100BeforeItsResponse) {
+  ServedHttp served;
+  HttpReply& reply = served.client.start("PUT /", "body", {{"expect", "100-Continue"}});
+  served.waitForEarlierRequests();
+  EXPECT_EQ(std::exchange(reply.headers, {})[":status"], "100");
+  raftnet::HttpCall call = served.next();
+  call.answer({.status = 201, .body = call.request().body});
+  ASSERT_TRUE(served.client.until([&] { return reply.hasEnded; }));
+  EXPECT_EQ(reply.statusAndBody(), "201 body");
+}
+
 TEST(HttpOverHttp2, AResponseHasNeitherAPrefixNorTrailers) {
   ServedHttp served;
   for (const std::string method : {"GET", "HEAD"}) {

@@ -1,6 +1,8 @@
 // Turns frames into calls. Tested by grpc/server_test.cpp and grpc/floods_test.cpp.
 #include "grpc/session.hpp"
 
+#include <strings.h>
+
 #include <array>
 #include <utility>
 
@@ -31,6 +33,12 @@ std::string_view valueOf(const raftnet::HttpHeaders& headers, std::string_view n
     if (each == name) return value;
   }
   return {};
+}
+
+// Such a client waits for the status 100 before it sends the body (RFC 9110, 10.1.1).
+bool expectsContinue(const raftnet::HttpHeaders& headers) {
+  const std::string expectation(valueOf(headers, "expect"));
+  return ::strcasecmp(expectation.c_str(), "100-continue") == 0;
 }
 
 }  // namespace
@@ -300,6 +308,10 @@ void Session::beginHttp(Stream& stream) {
                    .hasTls = hasTls_,
                    .bodyCharge = Charge(account_, &Account::requests, 0)});
   admitStream(stream);
+  if (stream.status || !expectsContinue(stream.http->headers)) return;
+  const nghttp2_nv status = header(":status", "100");
+  nghttp2_submit_headers(http2_.get(), NGHTTP2_FLAG_NONE, exchange.stream, nullptr,
+                         &status, 1, nullptr);
 }
 
 // The rest of a rejected body is discarded, and the handler responds after its end,
