@@ -12,6 +12,7 @@
 #include "raftdaemon/metrics.hpp"
 #include "raftnet/batcher.hpp"
 #include "raftnet/responses.hpp"
+#include "server/membership/json_text.hpp"
 
 namespace raftdaemon {
 namespace {
@@ -40,7 +41,7 @@ std::string status(const std::string& name, const server::Server& server) {
   if (const auto state = server.stateHash()) {
     said["stateHash"] = {{"applied", state->applied}, {"hash", raft::hex(state->hash)}};
   }
-  return said.dump();
+  return server::jsonText(said);
 }
 
 raftnet::HttpResponse answer(const raftnet::HttpRequest& request, const Flags& flags,

@@ -16,6 +16,7 @@
 #include "rafthttp/merge.hpp"
 #endif
 #include "server/membership/identity.hpp"
+#include "server/membership/json_text.hpp"
 #include "server/membership/reconfig.hpp"
 #include "server/membership/rejection.hpp"
 #include "server/recovery/recovery.hpp"
@@ -57,6 +58,12 @@ Server::Server(Options options, Application& application)
 Result<std::unique_ptr<Server>> Server::start(fs::Directory& directory, Options options,
                                               Application& application,
                                               std::optional<Diagnosis> diagnosis) {
+  const MemberInfo self{.name = options.name,
+                        .peerUrls = options.peer.urls,
+                        .clientUrls = options.clientUrls};
+  if (!hasOnlyUtf8({self}) || !hasOnlyUtf8(options.members)) {
+    return make_error_code(std::errc::invalid_argument);
+  }
   if (recordedLoss(directory)) return lostEntriesError();
   const raft::NodeId id = options.peer.id;
   const std::uint64_t segmentSize = options.limits.segmentSize;
@@ -259,6 +266,7 @@ void Server::publish() {
 // proposed again until the Cluster reflects it or no longer allows it.
 Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
                             const MemberInfo& member) {
+  if (!hasOnlyUtf8({member})) return make_error_code(std::errc::invalid_argument);
   const auto yes = [] { return true; };
   const auto no = [] { return false; };
   const auto isRejected = [&] {  // an addition that has just been applied is invalid too

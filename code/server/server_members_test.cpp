@@ -34,6 +34,25 @@ TEST_F(Servers, ConnectToMembersKnownOnlyFromASnapshot) {
   EXPECT_TRUE(eventually([&] { return lines(4) == lines(3); })) << lines(4);
 }
 
+// The log would store other bytes, so the change would be proposed again and again.
+TEST_F(Servers, RejectNamesAndUrlsThatAreNotUtf8) {
+  MemberInfo renamed = infoOf(1, 1);
+  renamed.name = "\370";
+  EXPECT_EQ(server(1).changeMembers({}, ConfChangeType::ConfChangeUpdateNode, renamed),
+            std::errc::invalid_argument);
+  std::vector<Options> spoiled(4, {.peer = {.id = 1}});
+  spoiled[0].members = {renamed};
+  spoiled[1].name = "\370";
+  spoiled[2].clientUrls = spoiled[3].peer.urls = {"unix:\370"};
+  for (const Options& options : spoiled) {
+    fs::MemoryDisk disk;
+    Lines application;
+    EXPECT_EQ(Server::start(disk, options, application).error(),
+              std::errc::invalid_argument);
+    EXPECT_TRUE(disk.names()->empty());
+  }
+}
+
 // There is no leader, so the new member cannot learn its peers from the log.
 TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   invite(4);

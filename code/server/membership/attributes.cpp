@@ -8,6 +8,7 @@
 #include "raft/status.hpp"
 #include "rafthttp/version.hpp"
 #include "raftpb/wire.hpp"
+#include "server/membership/json_text.hpp"
 
 namespace server {
 namespace {
@@ -39,7 +40,7 @@ std::string attributesOf(const MemberInfo& member, std::uint64_t request,
                                  {"clientURLs", member.clientUrls}};
     return field(1, request) + field(2, "PUT") +
            field(3, base::text("/0/members/", raft::hex(member.id), "/attributes")) +
-           field(4, file.dump());
+           field(4, jsonText(file));
   }
   std::string attributes = field(1, member.name);
   for (const std::string& url : member.clientUrls) attributes += field(2, url);

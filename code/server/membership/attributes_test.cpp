@@ -16,6 +16,11 @@ TEST(Attributes, UseAV2RequestBeforeVersion35) {
             "\"&{\"clientURLs\":[\"http://w\"],\"name\":\"w\"}");
 }
 
+TEST(Attributes, ReplaceBytesThatJsonCannotHold) {
+  EXPECT_EQ(attributesOf({.name = "\370"}, 7, "3.4.23"),
+            attributesOf({.name = "\uFFFD"}, 7, "3.4.23"));
+}
+
 // The bytes that `publishV3` of etcd 3.6 proposes.
 TEST(Attributes, UseAV3RequestFromVersion35) {
   EXPECT_EQ(attributesOf(kWitness, 7, "3.5.0"),

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "raft/confchange/entry.hpp"
+#include "server/membership/json_text.hpp"
 #if STAGE >= AUTH
 #include "server/membership/peer_version.hpp"
 #endif
@@ -91,11 +92,11 @@ void forEachEntry(const raft::Storage& log, raft::Index last,
 }  // namespace
 
 std::string toJson(const MemberInfo& member) {
-  return asJson(member).dump();
+  return jsonText(asJson(member));
 }
 
 std::string toJson(const std::vector<MemberInfo>& members) {
-  return asJson(members).dump();
+  return jsonText(asJson(members));
 }
 
 base::Result<std::vector<MemberInfo>> membersIn(std::string_view text) {
@@ -135,7 +136,7 @@ std::string Cluster::contextOf(ConfChangeType type, const MemberInfo& member) co
     out[kMaxLearners] = std::min(maxLearners_, 1);
   }
 #endif
-  return out.dump();
+  return jsonText(out);
 }
 
 // A removed ID is never reused, a peer URL belongs to one member, the number of learners
@@ -227,7 +228,7 @@ std::string Cluster::save() const {
 #if STAGE >= AUTH
   if (version() != rafthttp::Version()) out["version"] = toString({version()});
 #endif
-  return out.dump();
+  return jsonText(out);
 }
 
 void Cluster::restore(std::string_view state) {

@@ -11,6 +11,7 @@
 #if STAGE >= JOIN_ETCD
 #include "raft/status.hpp"
 #include "rafthttp/ids.hpp"
+#include "server/membership/json_text.hpp"
 #endif
 #include "server/membership/peer_version.hpp"
 
@@ -108,7 +109,7 @@ std::string attributesToJson(const std::string& name,
                              bool isRaftetcd) {
   nlohmann::json out = {{"name", name}, {"clientURLs", clientUrls}};
   if (isRaftetcd) out["raftetcd"] = true;
-  return out.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
+  return jsonText(out);
 }
 
 std::optional<PublishedAttributes> attributesInJson(raftpb::NodeId id,

@@ -28,6 +28,15 @@ constexpr auto kAddLearner = ConfChangeType::ConfChangeAddLearnerNode;
 constexpr auto kUpdate = ConfChangeType::ConfChangeUpdateNode;
 constexpr auto kRemove = ConfChangeType::ConfChangeRemoveNode;
 
+TEST(MemberJson, BytesThatAreNotUtf8AreReplaced) {
+  const MemberInfo member{.id = 1, .name = "\370", .peerUrls = {"unix:\370"}};
+  const std::string json =
+      toJson({.id = 1, .name = "\uFFFD", .peerUrls = {"unix:\uFFFD"}});
+  EXPECT_EQ(toJson(member), json);
+  EXPECT_EQ(toJson(std::vector{member}), "[" + json + "]");
+  EXPECT_EQ(Cluster().contextOf(kAdd, member), json);
+}
+
 const MemberInfo kOne = {.id = 1, .name = "one", .peerUrls = {"http://a:2380"}};
 
 ConfChangeV2 change(ConfChangeType type, const MemberInfo& member) {

@@ -13,6 +13,7 @@
 #include "rafthttp/format.hpp"
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
+#include "server/membership/json_text.hpp"
 
 namespace server {
 namespace {
@@ -79,6 +80,7 @@ Result<std::vector<MemberInfo>> initialCluster(std::string_view text,
     if (member == members.end()) member = members.insert(member, {.name = name});
     member->peerUrls.push_back(each.substr(at + 1));
   }
+  if (!hasOnlyUtf8(members)) return make_error_code(std::errc::invalid_argument);
   for (MemberInfo& member : members) {
     std::ranges::sort(member.peerUrls);  // all founders must write the same entries
     member.id = rafthttp::memberId(member.peerUrls, token);

@@ -31,6 +31,13 @@ TEST(Identity, RepeatedNameIsOneMemberWithTwoUrls) {
             (std::vector<std::string>{"http://a:1", "http://a:2"}));
 }
 
+TEST(Identity, NameOrUrlThatIsNotUtf8IsRejected) {
+  for (const char* text : {"\37014.8=unixs::", "a=unix:\370", "a=http://\370:1"}) {
+    EXPECT_EQ(initialCluster(text, "token").error(), std::errc::invalid_argument);
+  }
+  EXPECT_TRUE(initialCluster("\u8282\u70b9=unix:\u00e9", "token"));
+}
+
 TEST(Identity, DuplicatePeerUrlsAreFound) {
   const auto duplicate = [](const char* text) {
     return findDuplicateUrl(*initialCluster(text, "token"));

@@ -9,6 +9,7 @@
 #include "base/text.hpp"
 #include "rafthttp/client_pool.hpp"
 #include "server/membership/identity.hpp"
+#include "server/membership/json_text.hpp"
 
 namespace server {
 namespace {
@@ -31,9 +32,8 @@ std::string toString(const Release& release) {
 }
 
 std::string versionResponse(std::string_view server, std::string_view cluster) {
-  return nlohmann::ordered_json{
-      {"etcdserver", server}, {"etcdcluster", cluster}, {kGenerationKey, kGeneration}}
-      .dump();
+  return jsonText(nlohmann::ordered_json{
+      {"etcdserver", server}, {"etcdcluster", cluster}, {kGenerationKey, kGeneration}});
 }
 
 std::optional<PeerVersion> peerVersionIn(std::string_view body) {

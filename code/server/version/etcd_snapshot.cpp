@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "raft/status.hpp"
+#include "server/membership/json_text.hpp"
 #include "server/version/versions.hpp"
 
 namespace server {
@@ -30,9 +31,9 @@ json v2Member(const MemberInfo& member) {
   if (member.isLearner) ofRaft["isLearner"] = true;
   if (member.isPromoted) ofRaft["isPromoted"] = true;  // etcd skips it
   const json published = {{"name", member.name}, {"clientURLs", member.clientUrls}};
-  return v2Directory(path,
-                     {{"raftAttributes", v2Key(path + "/raftAttributes", ofRaft.dump())},
-                      {"attributes", v2Key(path + "/attributes", published.dump())}});
+  return v2Directory(
+      path, {{"raftAttributes", v2Key(path + "/raftAttributes", jsonText(ofRaft))},
+             {"attributes", v2Key(path + "/attributes", jsonText(published))}});
 }
 
 std::string bigEndian(std::uint64_t number) {
