@@ -73,7 +73,7 @@ class FileReader final : public std::streambuf {
 void Adapter::apply(const raftpb::Entry& entry) {
   const std::optional<Entry> decoded = decode(entry.data.view());
   if (!decoded) return fail(base::text("log entry ", entry.index, kUnknownFormat));
-  call("StateMachine::apply", [&] {
+  callStateMachine("StateMachine::apply", [&] {
     onApplied_(*decoded, stateMachine_.apply(decoded->command));
     return true;
   });
@@ -85,7 +85,7 @@ void Adapter::restore(std::string_view state) {
 
 snap::WriteState Adapter::saveFile() const {
   writer_ = std::make_shared<StateMachine::SnapshotWriter>();
-  call("StateMachine::snapshot", [&] {
+  callStateMachine("StateMachine::snapshot", [&] {
     *writer_ = stateMachine_.snapshot();
     return *writer_ != nullptr;
   });
@@ -117,8 +117,8 @@ base::Error Adapter::restoreFile(const fs::File& state) {
   if (buffer.error) return buffer.error;
   if (mark != kSnapshotMark) fail(base::text("the snapshot", kUnknownFormat));
   // To the state machine, a disk error looks like the end of the snapshot.
-  call("StateMachine::restore",
-       [&] { return stateMachine_.restore(in) || buffer.error; });
+  callStateMachine("StateMachine::restore",
+                   [&] { return stateMachine_.restore(in) || buffer.error; });
   return buffer.error ? buffer.error : error();
 }
 
@@ -134,6 +134,13 @@ void Adapter::call(const char* name, const std::function<bool()>& function) cons
     what = " has thrown an exception";
   }
   fail(base::text(name, what, "; fix the cause, and open the replica again"));
+}
+
+void Adapter::callStateMachine(const char* name,
+                               const std::function<bool()>& function) const {
+  caller_ = std::this_thread::get_id();
+  call(name, function);
+  caller_ = std::thread::id();
 }
 
 void Adapter::fail(const std::string& message) const {

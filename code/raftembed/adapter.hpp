@@ -16,6 +16,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <thread>
 
 #include "csp/thread_safety.hpp"
 #include "raftembed/entry.hpp"
@@ -44,14 +45,20 @@ class Adapter final : public server::Application {
   /// Returns the first failure and its remedy, or "" if there has been none.
   std::string failure() const;
 
+  /// Returns whether the calling thread is in the state machine's apply(), snapshot() or
+  /// restore(), where it would wait in vain for a command to be applied.
+  bool isInStateMachine() const { return caller_.load() == std::this_thread::get_id(); }
+
  private:
   base::Error write(const StateMachine::SnapshotWriter& writer, fs::File& file) const;
   void call(const char* name, const std::function<bool()>& function) const;
+  void callStateMachine(const char* name, const std::function<bool()>& function) const;
   void fail(const std::string& message) const;
   base::Error error() const;
 
   StateMachine& stateMachine_;
   const OnApplied onApplied_;
+  mutable csp::Atomic<std::thread::id> caller_ = std::thread::id();
   mutable csp::Atomic<std::uint64_t> snapshotBytes_ = 0;  // of the newest snapshot
   // Raft's thread may discard a snapshot that is not written yet. This reference keeps
   // that thread from running the destructors of the user's data.

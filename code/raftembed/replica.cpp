@@ -25,6 +25,8 @@ namespace {
 
 constexpr std::size_t kMaxQueuedLogLines = 1024;
 constexpr int kChecksPerHeartbeat = 4;
+constexpr const char* kWouldWaitForItself =
+    "the state machine must not wait for its replica; make the call on another thread";
 
 }  // namespace
 
@@ -129,6 +131,7 @@ void Replica::Impl::shutDown() {
 
 // The reply bypasses the callback thread, so that a callback may wait here.
 Reply Replica::Impl::submit(std::string command) {
+  if (adapter_.isInStateMachine()) return rejected(kWouldWaitForItself);
   const std::size_t bytes = command.size();
   const auto replies = csp::Channel<Reply>::make(1, "reply");
   const auto deliver = [replies](Reply reply) { replies.send(std::move(reply)); };
@@ -180,6 +183,7 @@ Reply Replica::Impl::administer(Request* request, const std::string& url) {
 
 // The server counts the entries that a failed adapter has skipped as applied.
 Reply Replica::Impl::catchUp(const csp::Context& ctx) {
+  if (adapter_.isInStateMachine()) return rejected(kWouldWaitForItself);
   Reply reply = raftembed::readBarrier(server(), ctx);
   for (std::string why : {requests_.closeReason(), adapter_.failure()}) {
     if (!why.empty()) return rejected(std::move(why));

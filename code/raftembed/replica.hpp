@@ -26,11 +26,13 @@ namespace raftembed {
 /// Replica::open, because the replica rebuilds it from the last snapshot and the log.
 ///
 /// The replica calls apply(), snapshot() and restore() one at a time, while your own
-/// threads may be reading the state. These three functions must not wait for the replica.
-/// If one of them or a SnapshotWriter fails or throws, the replica stops.
+/// threads may be reading the state. These three functions must not wait for the replica,
+/// which rejects their blocking calls. If one of them or a SnapshotWriter fails or
+/// throws, the replica stops.
 class StateMachine {
  public:
-  /// Writes a snapshot to the stream, and returns whether it has succeeded.
+  /// Writes a snapshot to the stream, and returns whether it has succeeded. The stream
+  /// cannot seek or tell its position, and neither can the stream of restore().
   using SnapshotWriter = std::function<bool(std::ostream& out)>;
 
   virtual ~StateMachine() = default;
@@ -49,7 +51,8 @@ class StateMachine {
 
   /// Reports, on the callback thread, that this replica has become or has ceased to be
   /// the leader. The first call may precede the return of Replica::open. A call can be
-  /// late and a short leadership can go unreported, so do not use it as a lock.
+  /// late and a short leadership can go unreported, so do not use it as a lock. The state
+  /// may still lack committed commands; call Replica::readBarrier before you rely on it.
   virtual void onLeadership(bool /*isLeader*/) {}
 
   /// Reports, once and on the callback thread, why the replica has stopped by itself.
@@ -79,11 +82,13 @@ struct Options {
   std::vector<std::string> peers = {};
 
   /// Whether an empty directory joins a running cluster instead of founding a cluster.
-  /// Call Replica::addLearner on a running replica first.
+  /// Call Replica::addLearner on a running replica first. Also set it on the founders
+  /// once the cluster has several replicas, so that lost disks cannot found another one.
   bool joins = false;
 
   /// The cluster's name, which is recorded in the directory and cannot change. Founders
-  /// with different names do not form a cluster.
+  /// with different names do not form a cluster. The name of a replica that joins is not
+  /// compared with that of its peers.
   std::string cluster = "default";
 
   std::string listenUrl = {};  ///< The address to listen on, if it differs from `url`.
@@ -150,7 +155,9 @@ class Replica {
   };
 
   /// Founds, joins or restarts a replica. `stateMachine` must outlive the replica. With
-  /// an empty directory, waits until enough peers confirm that this replica is new.
+  /// an empty directory, waits until enough peers confirm that this replica is new. A
+  /// founder without other peers starts a new cluster at once; see Options::joins. The
+  /// log is applied in the background, so call readBarrier() before you read the state.
   static Opened open(Options options, StateMachine& stateMachine);
 
   /// Calls stop(), waits for the calls and callbacks in flight, and releases the

@@ -38,6 +38,20 @@ TEST_F(Replicas, EachSubmitterGetsItsOwnResultAndAllReplicasAgree) {
   EXPECT_EQ(journal(0).text(), journal(2).text());
 }
 
+TEST_F(Replicas, BlockingCallsFromApplyAreRejected) {
+  found(1);
+  journal(0).onCall = [&] {
+    for (const Reply& reply : {replica(0).submit("inner"), replica(0).readBarrier(),
+                               replica(0).addLearner(url(1))}) {
+      EXPECT_EQ(reply.outcome, Outcome::Rejected);
+      EXPECT_THAT(reply.error, HasSubstr("must not wait for its replica"));
+    }
+    return "called";
+  };
+  ASSERT_EQ(replica(0).submit("call").result, "called");
+  EXPECT_EQ(replica(0).submit("x").result, "1");
+}
+
 TEST_F(Replicas, AReplayedEntryDoesNotAnswerARequestOfTheNextRun) {
   found(1);
   ASSERT_EQ(replica(0).submit("old").result, "3");

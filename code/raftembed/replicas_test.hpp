@@ -41,6 +41,7 @@ class Journal final : public StateMachine {
 
   std::string apply(std::string_view command) override {
     if (pause != nullptr) pause.load()->resumed.wait();
+    if (command == "call") return onCall();
     if (command == "throw") throw std::runtime_error("bad command");
     const std::lock_guard lock(lock_);
     text_ += command;
@@ -79,6 +80,7 @@ class Journal final : public StateMachine {
     return hasCome ? message.get() : "no fatal error";
   }
 
+  std::function<std::string()> onCall;  ///< Gives the result of the command "call".
   std::atomic<bool> failsToWrite = false;
   std::atomic<std::size_t> maxRestoreBytes = SIZE_MAX;
   std::atomic<Pause*> pause = nullptr;

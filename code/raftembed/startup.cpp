@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 #include <optional>
+#include <set>
 #include <tuple>
 #include <utility>
 #include <vector>
@@ -28,6 +29,7 @@ using server::MemberInfo;
 
 constexpr const char* kLockFile = "lock";
 constexpr const char* kOwnerFile = "raftembed.owner";
+constexpr const char* kClusterIdFile = "raftembed.cluster-id";
 constexpr std::string_view kOwnerMark = "raftembed 1 ";
 constexpr std::size_t kMaxOwnerBytes = 4096;
 // A segment is preallocated and is read at each start, so it is smaller than etcd's.
@@ -36,6 +38,29 @@ constexpr std::chrono::milliseconds kPeerRetryInterval{50};
 constexpr const char* kReplace =
     "save the old directory, "
     "remove this replica from the cluster, and add it again with an empty directory";
+constexpr std::size_t kMaxLoggedForeignPeers = 64;
+
+// The transport rejects the replicas of other clusters. They retry ten times a second, so
+// each of them is logged only once.
+void logForeignPeers(httplib::Server& http, const rafthttp::Config& own) {
+  struct Logged {
+    csp::AnnotatedMutex lock;
+    std::set<raft::NodeId> ids RAFT_GUARDED_BY(lock);
+  };
+  http.set_post_routing_handler([own, logged = std::make_shared<Logged>()](
+                                    const httplib::Request& request, httplib::Response&) {
+    const auto id = rafthttp::idFromString(request.get_header_value("X-Server-From"));
+    const Error error = rafthttp::checkClusterCompatibility(own, request.headers);
+    if (!id || error != rafthttp::Errc::ClusterIdMismatch) return;
+    const csp::MutexLock lock(logged->lock);
+    if (logged->ids.size() >= kMaxLoggedForeignPeers) return;
+    if (!logged->ids.insert(*id).second) return;
+    own.logger(raft::Level::Warning,
+               text("rejected replica ", raft::hex(*id), " at ", request.remote_addr,
+                    ", which belongs to another cluster; if a founder has lost its "
+                    "directory, save its new one, and add it again with Options::joins"));
+  });
+}
 
 class Startup {
  public:
@@ -44,6 +69,7 @@ class Startup {
 
   std::string lockDirectory();
   std::string checkOwner();
+  std::string chooseClusterId();
   std::string reservePort();
   std::string findIdentity();
   std::string startServer();
@@ -52,6 +78,8 @@ class Startup {
   std::string askPeers();
   std::optional<std::string> askPeersOnce();
   std::string listen(std::unique_ptr<httplib::Server> http);
+  Error claimDirectory();
+  bool isLoneFounder() const { return founder_ && listed_.size() == 1; }
   std::string ownerLine() const {
     return text(kOwnerMark, "cluster=", options_.cluster, " url=", options_.url, "\n");
   }
@@ -91,9 +119,11 @@ Startup::Startup(const Options& options, Adapter& adapter, const raft::Logger& l
 
 // No file is created in a directory that belongs to another program.
 std::string Startup::lockDirectory() {
-  auto directory = server::makeDirectory(options_.directory);
-  if (!directory) return describeFailure(options_, directory.error());
-  running_.directory = *std::move(directory);
+  if (!running_.directory) {
+    auto directory = server::makeDirectory(options_.directory);
+    if (!directory) return describeFailure(options_, directory.error());
+    running_.directory = *std::move(directory);
+  }
   const auto names = running_.directory->names();
   if (!names) return describeFailure(options_, names.error());
   const auto isHarmless = [](const std::string& name) {
@@ -126,6 +156,25 @@ std::string Startup::checkOwner() {
   return text(options_.directory, " belongs to another replica (",
               line->substr(kOwnerMark.size(), line->find('\n') - kOwnerMark.size()),
               "); use this replica's own directory, or its original cluster and url");
+}
+
+// With a computed ID, a founder that has lost its directory would accept the entries of
+// its former cluster on top of its new log.
+std::string Startup::chooseClusterId() {
+  if (!isLoneFounder()) return {};
+  if (!hasLog_) {
+    founder_->clusterId = randomId();
+    return {};
+  }
+  const auto file = running_.directory->open(kClusterIdFile);
+  if (file.error() == std::errc::no_such_file_or_directory) return {};
+  const auto digits = file ? (*file)->read(0, kMaxOwnerBytes) : file.error();
+  if (!digits) return describeFailure(options_, digits.error());
+  const auto id = rafthttp::idFromString(*digits);
+  if (id) founder_->clusterId = *id;
+  if (id || server::loadIdentity(*running_.directory)) return {};
+  return text(options_.directory, "/", kClusterIdFile,
+              " is damaged; put the file back, or set Options::joins to ask the peers");
 }
 
 // Until the server runs, peers get status 503. While this replica waits with an empty
@@ -207,9 +256,16 @@ std::optional<std::string> Startup::askPeersOnce() {
               " has no log; use its old directory, or ", kReplace);
 }
 
+Error Startup::claimDirectory() {
+  fs::Directory& directory = *running_.directory;
+  const Error error = fs::replaceFile(directory, kOwnerFile, ownerLine());
+  if (error || !isLoneFounder()) return error;
+  return fs::replaceFile(directory, kClusterIdFile, raft::hex(identity_.clusterId));
+}
+
 std::string Startup::startServer() {
   fs::Directory& directory = *running_.directory;
-  Error error = hasLog_ ? Error() : fs::replaceFile(directory, kOwnerFile, ownerLine());
+  Error error = hasLog_ ? Error() : claimDirectory();
   if (error) return describeFailure(options_, error);
   peer_.id = identity_.id;
   peer_.clusterId = identity_.clusterId;
@@ -243,6 +299,7 @@ std::string Startup::startServer() {
   if (error) return describeFailure(options_, error);
   auto http = rafthttp::newServer(peer_.tls);
   running_.server->handle(*http);
+  logForeignPeers(*http, peer_);
   return listen(std::move(http));
 }
 
@@ -252,8 +309,8 @@ std::string start(const Options& options, Adapter& adapter, const raft::Logger& 
                   Running& running) {
   Startup startup(options, adapter, logger, running);
   for (const auto step :
-       {&Startup::lockDirectory, &Startup::checkOwner, &Startup::reservePort,
-        &Startup::findIdentity, &Startup::startServer}) {
+       {&Startup::lockDirectory, &Startup::checkOwner, &Startup::chooseClusterId,
+        &Startup::reservePort, &Startup::findIdentity, &Startup::startServer}) {
     if (std::string error = (startup.*step)(); !error.empty()) return error;
   }
   return {};

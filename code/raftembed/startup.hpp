@@ -7,8 +7,12 @@
 // whose number is the directory's format. The owner file is written before the log, and
 // the identity after it. An identity without a log therefore means that the log is lost.
 //
+// A lone founder cannot know whether it has run before, so each log that it creates gets
+// a random cluster ID. It writes the ID to `raftembed.cluster-id`, in hexadecimal, after
+// the owner file and before the log. A log without that file has a computed ID.
+//
 // raftdaemon/bootstrap.hpp makes the same decisions for the book's programs, from flags.
-// Tested by raftembed/startup_test.cpp.
+// Tested by raftembed/startup_test.cpp and raftembed/histories_test.cpp.
 #pragma once
 
 #include <memory>
@@ -36,7 +40,8 @@ struct Running {
 };
 
 /// Fills `running` according to `options`, which checkOptions() has accepted. Returns
-/// what has failed and its remedy, or "" on success.
+/// what has failed and its remedy, or "" on success. If `running` already has a
+/// directory, uses it instead of Options::directory.
 std::string start(const Options& options, Adapter& adapter, const raft::Logger& logger,
                   Running& running);
 
