@@ -27,6 +27,7 @@ struct Answer {
   std::uint64_t clusterId = 0;
   std::vector<MemberInfo> members;  // empty if the peer knows none yet
   std::string term;                 // empty from a real etcd member
+  bool isStarting = false;          // the peer runs, but may still be loading its log
 };
 
 std::vector<Answer> ask(const std::vector<MemberInfo>& members,
@@ -36,6 +37,8 @@ std::vector<Answer> ask(const std::vector<MemberInfo>& members,
     if (!answer) continue;
     Answer& said = answers.emplace_back();
     said.term = answer->get_header_value(kTermHeader);
+    // A proxy's 503 for a member that is down has a body.
+    said.isStarting = answer->status == 503 && said.term.empty() && answer->body.empty();
     const auto clusterId =
         rafthttp::idFromString(answer->get_header_value("X-Etcd-Cluster-ID"));
     const auto known = membersIn(answer->body);
@@ -124,7 +127,7 @@ Result<std::vector<Identity>> askEachWhoWeAre(const std::vector<MemberInfo>& mem
   const auto isOwn = [&](const MemberInfo& each) { return isOwnMember(each, config); };
   std::vector<Identity> told;
   Error otherwise = rafthttp::Errc::Unreachable;
-  for (const auto& [clusterId, known, term] : ask(members, config)) {
+  for (const auto& [clusterId, known, term, isStarting] : ask(members, config)) {
     if (!known.empty()) otherwise = rafthttp::Errc::MemberNotFound;
     const auto self = std::ranges::find_if(known, isOwn);
     if (self != known.end()) told.push_back({self->id, clusterId});
@@ -174,8 +177,10 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
     return member.isPromoted || !member.clientUrls.empty();
   };
   auto others = otherVoters(members, identity.id);
+  bool hasStartingPeer = false;
   for (const Answer& answer : ask(others, config)) {
     if (std::ranges::any_of(answer.members, hasBegun)) return true;
+    if (answer.isStarting) hasStartingPeer = true;
     if (answer.clusterId != identity.clusterId) continue;
     others = otherVoters(answer.members, identity.id);  // flags may be out of date
   }
@@ -183,13 +188,14 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
   std::size_t asNew = 1;  // this member
   for (const Answer& answer : ask(others, config)) {
     if (std::ranges::any_of(answer.members, hasBegun)) return true;
+    if (answer.isStarting) hasStartingPeer = true;
     if (answer.clusterId == identity.clusterId) ++answered;
     if (isAsNew(answer)) ++asNew;
   }
   // If this member has run, a majority recorded that, possibly including this member. Any
   // majority of the other voters then contains a member that still has the record.
   const bool isKnown = others.empty() || answered > others.size() / 2;
-  const bool isBeginning = asNew > (others.size() + 1) / 2;
+  const bool isBeginning = !hasStartingPeer && asNew > (others.size() + 1) / 2;
   if (isKnown || isBeginning) return false;
   return make_error_code(rafthttp::Errc::Unreachable);
 }

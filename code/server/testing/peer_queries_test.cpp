@@ -60,6 +60,18 @@ TEST_F(PeerQueries, FirstStartNeedsAMajorityThatKnowsTheClusterOrIsNew) {
   }
 }
 
+TEST_F(PeerQueries, ANewMajorityWaitsForAPeerThatIsStillStarting) {
+  const Members all = {self_, member(0), member(1)};
+  const FakePeer::Reply waiting{503, "", {{kTermHeader, "0"}}};
+  peers_[0].set("/members", waiting);
+  peers_[1].set("/members", {503});
+  EXPECT_EQ(hasRun(all), "unknown");
+  peers_[1].set("/members", waiting);
+  EXPECT_EQ(hasRun(all), "no");
+  peers_[1].set("/members", {503, "the proxy has no backend"});
+  EXPECT_EQ(hasRun(all), "no");
+}
+
 TEST_F(PeerQueries, LearnersAndMembersWithoutUrlsAreNotPartOfThatMajority) {
   MemberInfo learner = member(1);
   learner.isLearner = true;

@@ -113,10 +113,8 @@ def restore_in_place(sandbox: Sandbox) -> None:
     [member] = sandbox.filled("raftetcd")
     sandbox.backup(member).rename(sandbox.folder / "backup.db")
     sandbox.close()
-    sandbox.shell(
-        "raftetcd snapshot restore backup.db --data-dir new; mv new/member", member.folder
-    )
-    sandbox.rejected(member.command, "move the whole directory", member.folder)
+    sandbox.shell("raftetcd snapshot restore backup.db --data-dir new")
+    sandbox.rejected(["mv", sandbox.folder / "new/member", member.folder], "member", member.folder)
     sandbox.shell(
         "\n".join(_commands(sandbox, BACKUP, "Restoring into the member's own directory"))
     )

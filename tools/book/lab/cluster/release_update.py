@@ -194,19 +194,20 @@ class _Cluster:
         for sender, receiver in ((self.old, self.new), (self.new, self.old)):
             late.end(signal.SIGKILL)
             self._restart(senders, sender)
-            for _ in range(3):  # the first snapshots may precede the late member's last entry
+            late.log.write_text("", encoding="utf-8")
+            # A snapshot that was in progress may precede the late member's last entry.
+            while "restored snapshot" not in late.log.read_text(encoding="utf-8"):
+                late.end(signal.SIGKILL)
                 self._write_until_snapshots(senders)
-            late.log.unlink()
-            self._restart([late], receiver)
-            if "restored snapshot" not in late.log.read_text(encoding="utf-8"):
-                raise Refusal(f"{late.name} has caught up without a snapshot")
+                self._restart([late], receiver)
             self._restart([late], sender)  # opens the snapshot as the receiver has stored it
 
     def _write_until_snapshots(self, running: list[Member]) -> None:
+        self._write(running[0])
         before = {member.name: max(member.folder.glob("*.snap")) for member in running}
         while any(max(each.folder.glob("*.snap")) == before[each.name] for each in running):
             if len(self.written) > MAX_KEYS:
-                raise Refusal("the members write no snapshots")
+                raise Refusal(f"no snapshot was sent within {MAX_KEYS} writes")
             self._write(running[0])
 
     def replace_guard(self) -> None:
