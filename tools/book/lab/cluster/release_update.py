@@ -189,8 +189,6 @@ class _Cluster:
     def send_snapshots(self) -> None:
         """A member of each release catches up from a snapshot of the other release."""
         *senders, late = self.members
-        for member in self.members:
-            member.command += ["--snapshot-catchup-entries", "1"]
         for sender, receiver in ((self.old, self.new), (self.new, self.old)):
             late.end(signal.SIGKILL)
             self._restart(senders, sender)
@@ -199,6 +197,7 @@ class _Cluster:
             while "restored snapshot" not in late.log.read_text(encoding="utf-8"):
                 late.end(signal.SIGKILL)
                 self._write_until_snapshots(senders)
+                self._restart(senders, sender)  # drops the entries before the snapshot
                 self._restart([late], receiver)
             self._restart([late], sender)  # opens the snapshot as the receiver has stored it
 
