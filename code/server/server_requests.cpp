@@ -79,11 +79,17 @@ Error Server::proposeInTerm(const csp::Context& ctx, raft::Term term,
                            .entries = std::move(entries)});
 }
 
+// A confirmation that arrives after the read has begun still counts, because the read
+// also waits for the application, which may be far behind.
 Error Server::confirmLeadership(const csp::Context& ctx) {
-  const auto confirmed = csp::Channel<csp::Unit>::make(1, "confirmed");
+  const auto confirmed = csp::Channel<csp::Unit>::make(2, "confirmed");
   const auto notify = [confirmed] { confirmed.send({}); };
   if (driver_->tryConfirmLeadership(notify) && arrivesSoon(ctx, confirmed)) return {};
-  return linearizableReadNotify(ctx);
+  const Error error = submitRead(ctx, [this, notify] { driver_->addRead(notify); });
+  if (error) return error;
+  return select(recv(confirmed, [] { return Error(); }),
+                recv(ctx.done(), [&] { return ctx.err(); }),
+                recv(done(), [] { return Error(base::Errc::Stopped); }));
 }
 
 Error Server::moveLeader(const csp::Context& ctx, raft::NodeId transferee) {
