@@ -9,13 +9,11 @@ namespace {
 
 using namespace test;
 
-// A long election timeout keeps a busy machine from causing an election.
-struct CalmEtcds : Etcds {
-  CalmEtcds() : Etcds(3, {}, false, 2s) {}
-};
+// A leader that shuts down waits for its successor for one election timeout.
+constexpr auto kTransferLimit = 1min;
 
 TEST(Shutdown, EndsStreamsAndRemovesTheKeysOfWaitersButNotOfHolders) {
-  CalmEtcds etcds;
+  Etcds etcds(3, {}, false, kTransferLimit);
   const NodeId first = etcds.leader();
   const NodeId other = first % 3 + 1;
   for (const std::int64_t id : {1, 2, 3}) grant(etcds, first, id, 600);
@@ -64,7 +62,7 @@ TEST(Shutdown, LetsRunningCallsFinish) {
 // The former leader waits one heartbeat interval for proposals that are still in flight.
 // A busy machine can delay a proposal for longer than the fixture's usual 20 ms.
 TEST(Shutdown, OfTheLeaderFailsNoWriteAtOtherMembersAndRepeatsNone) {
-  Etcds etcds(3, {}, false, 2s, 250ms);
+  Etcds etcds(3, {}, false, kTransferLimit, 250ms);
   for (int round = 0; round < 2; ++round) {
     const NodeId first = etcds.leader();
     const std::int64_t before =
@@ -85,6 +83,7 @@ TEST(Shutdown, OfTheLeaderFailsNoWriteAtOtherMembersAndRepeatsNone) {
     isOver = true;
     for (csp::Thread& writer : writers) writer.join();
     etcds.start(first);
+    etcds.settle();
     const auto last = etcds.ask<pb::RangeResponse>(first, kRange, pb::RangeRequest{"a"});
     EXPECT_EQ(last.header.revision, before + puts);
   }

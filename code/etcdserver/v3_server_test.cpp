@@ -132,8 +132,7 @@ TEST(V3, FullDatabaseRaisesAnAlarmThatStaysUntilDisarmed) {
 
 // INV-API-2
 TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
-  // Followers get no messages between the reads, so the election timeout must be long.
-  Etcds etcds(3, {}, false, 3s);
+  Etcds etcds(3);
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
   EXPECT_EQ(etcds.get(lead), "a=1 ");
@@ -165,7 +164,7 @@ TEST(V3, LeaderWithoutAQuorumServesOnlySerializableReads) {
       etcds.client(lead)->call(kRange, read, {{"grpc-timeout", "200m"}}).status.code,
       Code::DeadlineExceeded);
   EXPECT_EQ(etcds.get(lead, true), "a=1 ");
-  ASSERT_TRUE(eventually([&] { return etcds.server(lead).lead() == raft::kNone; }));
+  etcds.depose();
   EXPECT_EQ(etcds.client(lead)->call(kRange, read, {{"hasleader", "true"}}).status,
             (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
@@ -185,7 +184,7 @@ TEST(V3, RestartedMemberGetsTheSnapshotOnceItIsWritten) {
   SlowFiles files;
   const server::Limits limits{
       .snapshotCount = 5, .catchUpEntries = 1, .savesAside = true, .aside = &files};
-  Etcds etcds(3, {.limits = limits}, true, 3s);
+  Etcds etcds(3, {.limits = limits}, true);
   const NodeId lead = etcds.leader();
   const NodeId away = lead % 3 + 1;
   for (const char* value : {"1", "2"}) {

@@ -38,11 +38,9 @@ TEST(ProposalGate, HoldsProposalsUntilEveryCloserHasOpenedIt) {
   }
 }
 
-// The election timeout is long, so that a busy machine causes no further election.
 TEST_F(Servers, ApplyEveryProposalOnceDuringLeadershipTransfers) {
-  electionTimeout_ = std::chrono::seconds(2);
-  for (const NodeId id : {1U, 2U, 3U}) kill(id);
-  for (const NodeId id : {1U, 2U, 3U}) start(id);
+  electionTimeout_ = kLong;  // a transfer holds proposals back for at most this long
+  restartAll();
   add(leader(), "first");
   std::atomic<bool> isOver = false;
   std::atomic<std::size_t> proposed = 1;

@@ -4,6 +4,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <limits>
 #include <tuple>
 #include <utility>
 
@@ -138,6 +139,7 @@ void Server::begin() {
   removedAtStart_ = removedAfter(*config.storage, cluster_.save(), options_.maxLearners);
   config.electionTick =
       static_cast<int>(options_.electionTimeout / options_.heartbeatInterval);
+  if (!options_.hasElectionTimer) config.electionTick = std::numeric_limits<int>::max();
   config.maxSizePerMsg = kMaxSizePerMsg;
   config.maxInflightMsgs = kMaxInflightMsgs;
   config.maxUncommittedEntriesSize = options_.limits.maxUncommittedBytes;
@@ -220,7 +222,7 @@ void Server::campaignIfAlone() {
   std::erase_if(voters, [](const MemberInfo& each) { return each.isLearner; });
   if (voters.size() != 1 || voters.front().id != options_.peer.id) return;
   if (status().softState.raftState != raft::StateType::StateFollower) return;
-  std::ignore = node_->campaign(until_.context);
+  std::ignore = campaign(until_.context);
 }
 
 #endif

@@ -98,8 +98,6 @@ class Server final : public rafthttp::Raft {
   /// which also succeeds on a follower. The caller must therefore check the term.
   Error confirmLeadership(const csp::Context& ctx);
 
-  const raft::Storage& log() const { return driver_->log(); }  ///< Returns the Raft log.
-
   /// Returns an index up to which the application has applied all entries.
   raft::Index applied() const { return driver_->applier().progress().applied; }
 
@@ -155,6 +153,12 @@ class Server final : public rafthttp::Raft {
 
   /// Returns the node's status, in which `applied` is the application's last entry.
   raft::Status status() const;
+
+  const raft::Storage& log() const { return driver_->log(); }  ///< Returns the Raft log.
+
+  /// Starts an election as if the election timeout had passed, without waiting for its
+  /// end.
+  Error campaign(const csp::Context& ctx) { return node_->campaign(ctx); }
 
   /// Returns the current members, sorted by ID.
   std::vector<MemberInfo> members() const { return cluster_.members(); }

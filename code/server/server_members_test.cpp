@@ -25,11 +25,8 @@ TEST_F(Servers, ConnectToMembersKnownOnlyFromASnapshot) {
   invite(4);
   for (int i = 0; i < 40; ++i) add(leader(), "line" + std::to_string(i));
   start(3);
-  ASSERT_TRUE(eventually([&] { return lines(3) == lines(leader()); }));
-  ASSERT_TRUE(eventually([&] {
-    if (leader() != 3) server(leader()).tryTransferLeadershipOnShutdown();
-    return leader() == 3;
-  }));
+  settle();
+  elect(3);
   start(4);
   EXPECT_TRUE(eventually([&] { return lines(4) == lines(3); })) << lines(4);
 }
@@ -59,7 +56,6 @@ TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
   ASSERT_TRUE(eventually([&] { return infoOf(3, 4).id == 4; }));
   kill(1);
   kill(2);
-  ASSERT_TRUE(eventually([&] { return server(3).status().softState.lead != 3; }));
   asksForOthers_ = true;
   start(4);
   EXPECT_TRUE(eventually([&] { return server(3).isActive(4) && server(4).isActive(3); }));
@@ -69,11 +65,8 @@ TEST_F(Servers, HaveStreamsWithANewcomerBeforeItHasALog) {
 // The learner has the highest ID and the whole log, so it would be chosen if it voted.
 TEST_F(Servers, DoNotTransferLeadershipToALearner) {
   join(4);
-  const NodeId first = leader();
-  EXPECT_TRUE(eventually([&] {
-    server(first).tryTransferLeadershipOnShutdown();
-    return server(first).status().softState.lead != first;
-  }));
+  settle();
+  EXPECT_EQ(transferLeadership(), 3U);
 }
 
 #if STAGE >= LEASE
@@ -118,10 +111,7 @@ TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberWasDown) {
 TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberIsPublishing) {
   const auto letItPropose = [&] { (void)csp::after(3 * electionTimeout_).recv(); };
   maxApplyQueueBytes_ = 1;
-  for (const NodeId id : {1U, 2U, 3U}) {
-    kill(id);
-    start(id);
-  }
+  restartAll();
   add(leader(), "bread");
   const NodeId lead = leader();
   const NodeId moved = follower();
@@ -150,21 +140,13 @@ TEST_F(Servers, KeepAPeerUrlUpdatedWhileTheMemberIsPublishing) {
 // The isolated leader's last proposals were not replicated. A new leader commits them
 // together with the first entry of its own term.
 TEST_F(Servers, EndATermWhoseEntriesCommitWithTheNextTerm) {
-  const NodeId last = leader();
-  const NodeId other = follower();
-  const auto [ctx, cancel] = csp::withTimeout({}, kLong);
-  csp::Thread client([&alone = server(last), ctx = ctx] {
-    while (!alone.propose(ctx, "x")) csp::yield();
-  });
-  for (const NodeId id : {1U, 2U, 3U}) {
-    if (id != last) kill(id);
-  }
-  EXPECT_TRUE(
-      eventually([&] { return server(last).status().softState.lead == raft::kNone; }));
-  cancel();
-  client.join();
-  const auto over = server(last).termIsOver();
-  start(other);
+  kill(2);
+  kill(3);
+  ASSERT_FALSE(server(1).propose({}, "x"));
+  depose();
+  const auto over = server(1).termIsOver();
+  start(2);
+  elect(1);
   EXPECT_TRUE(csp::select(csp::recv(over, [] { return true; }),
                           csp::recv(csp::after(kLong), [] { return false; })));
 }
@@ -207,17 +189,10 @@ TEST_F(Servers, TransferLeadershipToTheMostUpToDateVoter) {
     while (isSlow) csp::yield();
   });
   start(3);
-  ASSERT_TRUE(eventually([&] {
-    if (leader() == 3) server(3).tryTransferLeadershipOnShutdown();
-    return leader() != 3 && lines(3) == lines(leader());
-  }));
-  const NodeId lead = leader();
+  settle();
   isSlow = true;
-  add(lead, "tea");
-  EXPECT_TRUE(eventually([&] {
-    server(lead).tryTransferLeadershipOnShutdown();
-    return server(lead).status().softState.lead == 3 - lead;
-  }));
+  add(1, "tea");
+  EXPECT_EQ(transferLeadership(), 2U);
   isSlow = false;
   kill(3);
 }
@@ -225,11 +200,8 @@ TEST_F(Servers, TransferLeadershipToTheMostUpToDateVoter) {
 // An observer of the events must see one leader per term.
 TEST_F(Servers, RecordTheTermInLeaderEvents) {
   for (int time = 0; time < 2; ++time) {
-    const NodeId first = leader();
-    EXPECT_TRUE(eventually([&] {
-      server(first).tryTransferLeadershipOnShutdown();
-      return server(first).status().softState.lead != first;
-    }));
+    transferLeadership();
+    settle();
   }
   const NodeId last = leader();
   const std::string term = std::to_string(server(last).status().hardState.term);
@@ -273,9 +245,9 @@ TEST_F(Servers, RetryAReadIndexRequestMoreThanOnce) {
 }
 
 // The second of two overlapping reads needs its own ReadIndex request. That request must
-// be sent when the first one is answered, without waiting for the retry timer.
+// be sent when the first one is answered, without waiting for the retry timer. Otherwise
+// these reads would not finish before their deadline.
 TEST(Server, StartsQueuedReadsWithoutWaitingForARetry) {
-  constexpr std::chrono::seconds kRetry{2};
   const std::string here = "http://127.0.0.1:1";
   fs::MemoryDisk disk;
   Lines lines;
@@ -284,22 +256,16 @@ TEST(Server, StartsQueuedReadsWithoutWaitingForARetry) {
                                      .members = {{.id = 1, .peerUrls = {here}}},
                                      .heartbeatInterval = std::chrono::milliseconds(5),
                                      .electionTimeout = std::chrono::milliseconds(50),
-                                     .readIndexRetry = kRetry},
+                                     .readIndexRetry = std::chrono::seconds(2)},
                                     lines);
+  const csp::Cancellable later = csp::withTimeout({}, kLong);
   const auto read = [&] {
-    const auto [ctx, cancel] = csp::withTimeout({}, kLong);
-    EXPECT_FALSE(alone->linearizableReadNotify(ctx));
-    cancel();
+    for (int i = 0; i < 500; ++i)
+      ASSERT_FALSE(alone->linearizableReadNotify(later.context));
   };
-  read();  // the first request is sent before there is a leader
-  const auto isSlow = [&] {
-    const auto start = csp::Clock::now();
-    csp::Thread other(read);
-    read();
-    other.join();
-    return csp::Clock::now() - start > kRetry / 2;
-  };
-  for (int pair = 0; pair < 1000; ++pair) ASSERT_FALSE(isSlow()) << pair;
+  std::vector<csp::Thread> clients;
+  for (int i = 0; i < 4; ++i) clients.emplace_back(read);
+  for (csp::Thread& client : clients) client.join();
 }
 
 TEST_F(Servers, ReturnTheReasonForAnInvalidChangeAtAFollower) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <deque>
 #include <string>
 
 #include "csp/select.hpp"
@@ -46,9 +47,10 @@ TEST_F(Servers, ContinueWithoutAMemberThatLaterCatchesUp) {
   add(1, "bread");
   const NodeId gone = leader();
   kill(gone);
-  add(leader(), "milk");
+  add(elect(), "milk");
   for (int i = 0; i < 40; ++i) add(leader(), "line" + std::to_string(i));  // snapshots
   start(gone);
+  settle();
   add(gone, "tea");
   EXPECT_TRUE(eventually([&] { return lines(gone) == lines(leader()); }));
 }
@@ -81,13 +83,13 @@ TEST_F(Servers, DiscardAProposalThatTimedOutWithoutALeader) {
   for (const NodeId id : {1U, 2U, 3U}) {
     if (id != last) kill(id);
   }
-  EXPECT_TRUE(
-      eventually([&] { return server(last).status().softState.lead == raft::kNone; }));
+  depose();
   const auto [ctx, cancel] = csp::withTimeout({}, std::chrono::milliseconds(50));
   EXPECT_EQ(server(last).propose(ctx, "bread"), base::Errc::DeadlineExceeded);
   for (const NodeId id : {1U, 2U, 3U}) {
     if (id != last) start(id);
   }
+  elect();
   add(last, "tea");
   EXPECT_EQ(lines(last).find("bread"), std::string::npos);
 }
@@ -96,8 +98,21 @@ TEST_F(Servers, SignalTheEndOfATermAfterTheLeaderFails) {
   const NodeId last = leader();
   const auto over = server(follower()).termIsOver();
   kill(last);
+  elect();
   EXPECT_TRUE(csp::select(csp::recv(over, [] { return true; }),
                           csp::recv(csp::after(kLong), [] { return false; })));
+}
+
+// With timers, a busy machine can cause an election at any moment, so this test requires
+// no particular leader.
+TEST_F(Servers, CampaignAndStepDownAfterAnElectionTimeout) {
+  up_.clear();
+  hasElectionTimer_ = true;
+  for (const NodeId id : {2U, 3U}) start(id);
+  const NodeId lead = leader();
+  kill(2 + 3 - lead);
+  EXPECT_TRUE(
+      eventually([&] { return server(lead).status().softState.lead == raft::kNone; }));
 }
 
 TEST_F(Servers, AddAndPromoteALearner) {
@@ -192,6 +207,7 @@ TEST_F(Servers, PublishClientUrlsEvenIfPeersStartLate) {
   start(1);
   (void)csp::after(int{Reads::kMostQuestions + 2} * readIndexRetry_).recv();
   for (const NodeId id : {2U, 3U}) start(id);
+  elect();
   EXPECT_TRUE(eventually([&] {
     const auto all = server(2).members();
     return !all.empty() && all.front().clientUrls == std::vector{clientUrl_};
@@ -199,34 +215,18 @@ TEST_F(Servers, PublishClientUrlsEvenIfPeersStartLate) {
 }
 
 TEST_F(Servers, TransferLeadershipBeforeShutdown) {
-  const NodeId first = leader();
-  const auto leads = [&] { return server(first).status().softState.lead == first; };
-  EXPECT_TRUE(eventually([&] {  // on a busy machine the first try may take too long
-    const auto start = csp::Clock::now();
-    server(first).tryTransferLeadershipOnShutdown();
-    if (!leads()) return true;
-    const bool hasWaited = csp::Clock::now() - start >= std::chrono::milliseconds(100);
-    (void)csp::after(std::chrono::milliseconds(50)).recv();
-    EXPECT_TRUE(hasWaited || leads()) << "the shutdown must wait for the new leader";
-    return false;
-  }));
+  electionTimeout_ = kLong;  // the limit of the wait
+  restartAll();
+  server(1).tryTransferLeadershipOnShutdown();
+  EXPECT_EQ(server(1).status().softState.lead, 3U)
+      << "the shutdown must wait for the new leader";
 }
 
 // The stopped member's log is as long as the other's, so only reachability differs.
 TEST_F(Servers, DoNotTransferLeadershipToAStoppedMember) {
-  const NodeId first = leader();
-  const NodeId gone = first == 3 ? 2 : 3;
-  EXPECT_TRUE(eventually([&] {
-    const auto all = server(first).status().progress;
-    return !all.empty() && std::ranges::all_of(all, [&](const auto& each) {
-      return each.second.match() == all.begin()->second.match();
-    });
-  }));
-  kill(gone);
-  EXPECT_TRUE(eventually([&] {
-    server(first).tryTransferLeadershipOnShutdown();
-    return server(first).status().softState.lead == 1 + 2 + 3 - first - gone;
-  }));
+  kill(3);
+  ASSERT_TRUE(eventually([&] { return !server(1).isActive(3); }));
+  EXPECT_EQ(transferLeadership(), 2U);
 }
 
 // INV-SERVER-2
@@ -241,13 +241,8 @@ TEST_F(Servers, DoNotAcknowledgeAnEntryWhoseFsyncFailed) {
 TEST_F(Servers, FormerLeaderFsyncsBeforeAcknowledging) {
   std::atomic<bool> isIll = false;
   restartWithADiskThatMayFail(3, isIll);
-  for (const bool leads : {true, false}) {
-    EXPECT_TRUE(eventually([&] {
-      if ((leader() == 3) == leads) return true;
-      server(leader()).tryTransferLeadershipOnShutdown();  // to the highest ID
-      return false;
-    }));
-  }
+  elect(3);
+  elect(1);
   expectNoPromiseOf(3, isIll);
 }
 
@@ -527,6 +522,43 @@ TEST_F(ServerCalls, FullApplyQueueRejectsProposalsButNotTheLeadershipCheck) {
     return !server_->confirmLeadership(soon.context);
   }));
   EXPECT_EQ(server_->status().applied, 20U);
+}
+
+// After a heartbeat interval, the check also starts a read, which waits for the
+// application.
+TEST_F(ServerCalls, LateConfirmationOfLeadershipDoesNotWaitForTheApplication) {
+  options_.limits.readsAside = true;
+  prepare({1, 2});
+  start();
+  electWithTheVoteOf(2);
+  acknowledge(2, 20);
+  ASSERT_TRUE(eventually([&] { return server_->applied() == 20; }));
+  auto blocked = lines_.block();
+  ASSERT_FALSE(server_->propose({}, "tea"));
+  ASSERT_TRUE(eventually([&] { return server_->status().progress.at(1).match() == 21; }));
+  acknowledge(2, 21);
+  const csp::Cancellable later = csp::withTimeout({}, kLong / 2);
+  csp::Thread client([&] { EXPECT_FALSE(server_->confirmLeadership(later.context)); });
+  // The peer responds to each heartbeat ten heartbeats later.
+  std::deque<raftpb::Message> delayed;
+  csp::Thread follower([&] {
+    eventually([&] {
+      for (raftpb::Message& m : peer(2).takeMessages()) {
+        if (m.type == MessageType::MsgHeartbeat) delayed.push_back(std::move(m));
+      }
+      for (; delayed.size() > 10; delayed.pop_front()) {
+        const raftpb::Message response{.type = MessageType::MsgHeartbeatResp,
+                                       .from = 2,
+                                       .term = 2,
+                                       .context = delayed.front().context};
+        if (!server_->intercept(response)) receive(response);
+      }
+      return bool(later.context.err());
+    });
+  });
+  client.join();
+  later.cancel();
+  follower.join();
 }
 
 TEST_F(ServerCalls, ProposalIsPendingUntilItsResultOrTheEndOfItsTerm) {

@@ -110,7 +110,7 @@ TEST(PeerDigests, ByDefaultNoEtcdHashesALargeStore) {
 TEST(PeerDigests, ByDefaultAMemberThatMayBeBehindAsksNoEtcd) {
   Etcds etcds(2);
   etcds.kill(2);
-  ASSERT_TRUE(eventually([&] { return etcds.server(1).lead() == raft::kNone; }));
+  etcds.depose();
   const EtcdWithOtherKeys etcd("7");
   compareOnce(etcds, CorruptionCheck::Default, etcd.member());
   EXPECT_EQ(etcd.requests, 0);

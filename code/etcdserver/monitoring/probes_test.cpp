@@ -62,7 +62,7 @@ TEST(Probes, MemberWithoutAQuorumIsLiveButNotReady) {
                 testing::HasSubstr("[-]linearizable_read failed: etcdserver: "));
     isWaiting = false;
   });
-  EXPECT_TRUE(eventually([&] { return etcds.server(1).lead() == raft::kNone; }));
+  etcds.depose();
   EXPECT_EQ(probe(etcds, "/livez"), "200 ok\n");
   EXPECT_EQ(probe(etcds, "/readyz?exclude=linearizable_read"), "200 ok\n");
   EXPECT_TRUE(isWaiting);

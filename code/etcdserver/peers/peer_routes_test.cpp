@@ -51,7 +51,7 @@ TEST(PeerRoutes, TheLeaderRenewsLeasesAndReportsTheirTtl) {
 
 // INV-JOIN_ETCD-3
 TEST(PeerRoutes, AFollowerNeverReportsALeaseAsMissing) {
-  Etcds etcds(3, {}, false, 2000ms);
+  Etcds etcds(3);
   const NodeId follower = etcds.leader() % 3 + 1;
   for (const char* path : {kRenewPath, kTimeToLivePath}) {
     EXPECT_EQ(peerPortOf(etcds, follower)->Post(path, "", "text/plain")->status, 503);

@@ -104,15 +104,12 @@ TEST(Logins, CountAtAMemberWhoseUncommittedEntriesWereOverwritten) {
   ASSERT_TRUE(eventually([&] { return etcds.server(old).log().lastIndex() >= tailEnd; }));
   etcds.kill(old);
   for (const NodeId id : others) etcds.start(id);
-  const auto hasNewTerm = [&](NodeId id) {
-    return !etcds.server(id).linearizableReadNotify(
-        raftnet::Deadline(csp::Clock::now()).ctx);
-  };
-  ASSERT_TRUE(eventually([&] { return std::ranges::all_of(others, hasNewTerm); }));
+  etcds.elect();
   for (const NodeId id : others) etcds.kill(id);
 
   etcds.start(old);  // alone, so that it still has its uncommitted entries
   for (const NodeId id : others) etcds.start(id);
+  etcds.elect();
   ASSERT_TRUE(eventually([&] { return etcds.server(old).log().lastIndex() < tailEnd; }));
   EXPECT_EQ(etcds.read(etcds.logIn("reader", old), old), "");
 }
@@ -301,7 +298,7 @@ TEST(Secrets, NeverAppearInTheMembersLog) {
   };
   for (NodeId id = 1; id <= 3; ++id) etcds.kill(id);
   for (NodeId id = 1; id <= 3; ++id) etcds.start(id);
-  etcds.leader();
+  etcds.elect();
   etcds.root = etcds.logIn("root");
   etcds.manage(kUserChangePassword, newPassword("guest", "secret of the future"));
   etcds.status(1, kAuthenticate, pb::AuthenticateRequest{"guest", passwordOf("guest")});

@@ -49,7 +49,7 @@ TEST(AutoCompactionFlags, FollowEtcdsRules) {
 }
 
 TEST(AutoCompactor, CompactsAllMembersAndContinuesUnderTheNextLeader) {
-  Etcds etcds(3, {.autoCompactionMillis = 100});
+  Etcds etcds(3, {.autoCompactionMillis = 100}, false, 1min);
   const auto isCompacted = [&](NodeId id) {
     return etcds.store(id).readKeys([](const mvcc::Store& kv) {
       return kv.currentRev() > 1 && kv.compactRev() == kv.currentRev();

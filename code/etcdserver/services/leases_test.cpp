@@ -122,9 +122,9 @@ TEST(Leases, AreRenewedThroughAFollowerAndExpireUnderTheNextLeader) {
   EXPECT_EQ(renewals.next().ttl, 100);
   EXPECT_GE(secondsLeft(etcds, follower, 7), 99);
 
-  const NodeId lead = etcds.leader();
-  etcds.kill(lead != follower ? lead : lead % 3 + 1);
+  etcds.kill(etcds.leader());
   renewals.say(pb::LeaseKeepAliveRequest{7});
+  etcds.elect();
   EXPECT_EQ(renewals.next().ttl, 100);
   EXPECT_GE(secondsLeft(etcds, follower, 8), 9);
   ASSERT_TRUE(eventually([&] {
@@ -177,12 +177,13 @@ TEST(Leases, StreamsThatNeedALeaderEndWhileAKeepAliveIsBeingForwarded) {
                  {{"hasleader", "true"}});
   EXPECT_EQ(strict.next().ttl, 600);
   for (const NodeId id : {1U, 2U, 3U}) {
-    if (id != follower) etcds.server(id).stop();
+    if (id != follower) etcds.kill(id);
   }
   for (Renewer* each : {&patient, &strict}) {
     each->say(request);
     EXPECT_FALSE(each->hasHeard());
   }
+  etcds.depose();
   EXPECT_EQ(strict.end(), statusOf(pb::Errc::NoLeader));
   EXPECT_TRUE(patient.isOpen());
 
@@ -265,17 +266,29 @@ TEST(Leases, AreRenewedDuringTheCorruptAlarmAndExpireAfterIt) {
   EXPECT_EQ(secondsLeft(etcds, 1, 7), 2);
 }
 
-// INV-LEASE-2: the leader drops the revocation until Raft abandons the transfer. The
-// query waits for that round, and would time out if the round did not propose again.
+// INV-LEASE-2: the leader drops the revocation until the transfer is abandoned. The query
+// waits for that round, and would time out if the round did not propose again.
 TEST(Leases, ExpireSoonAfterAFailedLeadershipTransfer) {
+  const NodeId lead = 1;
+  const NodeId gone = 2;
+  csp::Atomic<bool> hasDropped = false;
   Etcds etcds(3);
-  const NodeId lead = etcds.leader();
-  const NodeId gone = lead % 3 + 1;
-  etcds.kill(gone);
+  etcds.logger = [&](raft::Level, const std::string& line) {
+    if (line.ends_with("in progress; dropping proposal")) hasDropped = true;
+  };
+  for (const NodeId id : {lead, gone}) etcds.kill(id);
+  etcds.start(lead);
+  etcds.elect(lead);
   grantNow(etcds, lead, 7, 10);
-  const auto [soon, cancel] = csp::withTimeout({}, 20ms);
-  EXPECT_TRUE(etcds.server(lead).moveLeader(soon, gone));
-  cancel();
+  ASSERT_FALSE(etcds.server(lead).process(
+      {}, {.type = raftpb::MessageType::MsgTransferLeader, .to = lead, .from = gone}));
+  ASSERT_TRUE(
+      eventually([&] { return etcds.server(lead).status().leadTransferee == gone; }));
+  ASSERT_TRUE(eventually([&] {
+    etcds.advanceLeaseClock(11s);
+    return hasDropped.load();
+  }));
+  ASSERT_FALSE(etcds.server(lead).moveLeader({}, lead));  // abandons the transfer
   EXPECT_TRUE(eventually([&] {
     etcds.advanceLeaseClock(11s);
     return secondsLeft(etcds, lead, 7) == -1;

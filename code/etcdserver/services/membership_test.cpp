@@ -91,12 +91,9 @@ TEST(Cluster, TransfersLeadershipAndProtectsItsQuorum) {
   const NodeId next = first % 3 + 1;
   const pb::MoveLeaderRequest move{next};
   EXPECT_EQ(etcds.status(next, kMoveLeader, move).message, "etcdserver: not leader");
-  NodeId asked = first;
-  ASSERT_TRUE(eventually([&] {  // on a busy machine, Raft may abort the transfer
-    asked = etcds.leader();
-    return etcds.status(asked, kMoveLeader, move) == Status();
-  }));
-  EXPECT_EQ(etcds.server(asked).lead(), next);
+  ASSERT_EQ(etcds.status(first, kMoveLeader, move), Status());
+  EXPECT_EQ(etcds.server(first).lead(), next);
+  etcds.settle();
 
   etcds.kill(first);
   ASSERT_TRUE(eventually([&] { return !etcds.server(next).isActive(first); }));

@@ -46,8 +46,10 @@ TEST(Watches, ResumeAtAnotherMemberWithoutAGap) {
     seen = readOn(events, seen, etcds, other);
     etcds.kill(id);
     EXPECT_EQ(events.end().code, Code::Unavailable);
+    etcds.elect();
     etcds.put(other, "b", "while it doesn't");
     etcds.start(id);
+    etcds.settle();
   }
   EXPECT_GE(seen, 6);
 }
@@ -84,6 +86,7 @@ TEST(Watches, StreamThatRequiresALeaderEndsWithoutOne) {
   EXPECT_TRUE(events.next().created);
   etcds.kill(2);
   etcds.kill(3);
+  etcds.depose();
   EXPECT_EQ(events.end(), (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
 

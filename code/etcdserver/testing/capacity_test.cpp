@@ -59,12 +59,12 @@ TEST(Capacity, LocalCallsAreServedWhileOthersWaitForALeader) {
   Etcds etcds(3);
   etcds.kill(2);
   etcds.kill(3);
+  etcds.depose();
   const auto client = etcds.client(1);
   int ended = 0;
   const std::string linearizable = pb::marshal(pb::MemberListRequest{true});
   for (int i = 0; i < 10; ++i) {
     const auto count = [&](const grpc::Reply&) { ++ended; };
-    ASSERT_TRUE(eventually([&] { return etcds.server(1).lead() == raft::kNone; }));
     client->ask(kPut, pb::marshal(putOf("a", "1")), count);
     client->ask(kRange, pb::marshal(pb::RangeRequest{.key = "a"}), count);
     client->ask(kMemberList, linearizable, count);

@@ -13,6 +13,7 @@ TEST(RecordedVersion, LetsARestartedMemberTrustAPeerThatIsDown) {
   etcds.kill(3);
   etcds.kill(1);
   etcds.start(1);
+  etcds.elect();
   EXPECT_TRUE(eventually([&] { return etcds.server(1).versions().isRecorded(); }));
   EXPECT_TRUE(etcds.server(1).allMembersAreUpdated());
 }

@@ -1,4 +1,5 @@
 // A raftetcd cluster in one process, with clients and with disks that a test can block.
+// Member 1 leads at first, and the leader changes only when the test says so.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -17,6 +18,7 @@
 #include "grpc/served_test.hpp"
 #include "raftdaemon/admin_api.hpp"
 #include "rafthttp/listener.hpp"
+#include "server/testing/elections_test.hpp"
 
 namespace etcdserver::test {
 
@@ -43,6 +45,7 @@ struct Running {
 class Etcds {
  public:
   // `files` selects real disks, because several threads read and write snapshot files.
+  // `patience` is the election timeout, from which the members derive their deadlines.
   explicit Etcds(NodeId count, raftdaemon::Flags flags = {}, bool files = false,
                  std::chrono::milliseconds patience = 0ms,
                  std::chrono::milliseconds heartbeatInterval = 20ms)
@@ -57,6 +60,8 @@ class Etcds {
       held.push_back(*rafthttp::Listener::open(host + "0", rafthttp::newServer({})));
       founders_.push_back(
           {.id = id, .peerUrls = {base::text(host, held.back()->port())}});
+      // Members that publish at the same time would each wait for an election timeout.
+      if (count > 1) founders_.back().clientUrls = clientUrlsOf(id);
       if (files) real_[id] = *fs::openDirectory(folders_[id].path());
     }
     held.clear();
@@ -66,6 +71,7 @@ class Etcds {
       });
       start(id);
     }
+    if (count > 1) elect(1);
     EXPECT_TRUE(eventually([&] {
       return server(1).members().size() == count &&
              std::ranges::none_of(server(1).members(),
@@ -85,10 +91,11 @@ class Etcds {
     server::Options options{
         .peer = {.id = id, .clusterId = 7, .urls = founders_[id - 1].peerUrls},
         .members = founders_,
-        .clientUrls = {base::text("http://client", id)},
+        .clientUrls = clientUrlsOf(id),
         .heartbeatInterval = heartbeatInterval_,
         .electionTimeout = patience_,
-        .limits = limits};
+        .limits = limits,
+        .hasElectionTimer = founders_.size() == 1};  // a sole voter has no rival
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
     options.peer.logger = logger;
     its.server = *server::Server::start(disk, options, its.backend);
@@ -127,12 +134,24 @@ class Etcds {
   std::unique_ptr<grpc::Client> client(NodeId id) {
     return *grpc::Client::open(base::text("http://127.0.0.1:", port(id)));
   }
+
+  // These functions are described in server/testing/elections_test.hpp. They also wait
+  // for Server::lead(), which the services use and which lags behind the node.
+  NodeId elect(NodeId id = raft::kNone) {
+    const NodeId lead = server::test::holdElection(up_, id);
+    settle();
+    return lead;
+  }
+  void depose() {
+    server::test::deposeLeader(up_);
+    for (const auto& each : up_) {
+      EXPECT_TRUE(eventually([&] { return server(each.first).lead() == raft::kNone; }));
+    }
+  }
+  void settle() { server::test::awaitApplied(up_); }
   NodeId leader() {
-    NodeId lead = raft::kNone;
-    EXPECT_TRUE(eventually([&] {
-      for (const auto& [id, its] : up_) lead = its->server->lead() == id ? id : lead;
-      return lead != raft::kNone;
-    }));
+    const NodeId lead = server::test::awaitLeader(up_);
+    EXPECT_TRUE(eventually([&] { return server(lead).lead() == lead; }));
     return lead;
   }
 
@@ -147,10 +166,9 @@ class Etcds {
     return reply.messages.empty() ? Response()
                                   : *pb::unmarshal<Response>(reply.messages[0]);
   }
-  // Retries until the put succeeds, because the leader may change during the request.
   void put(NodeId id, const char* key, const std::string& value) {
     const pb::PutRequest r{.key = key, .value = value};
-    ASSERT_TRUE(eventually([&] { return status(id, kPut, r) == Status(); }));
+    ASSERT_EQ(status(id, kPut, r), Status());
   }
   std::string get(NodeId id, bool serializable = false) {
     const pb::RangeRequest all{.key = "a", .rangeEnd = "z", .serializable = serializable};
@@ -161,6 +179,10 @@ class Etcds {
   raft::Logger logger;  // receives the lines of the members that start later
 
  private:
+  static std::vector<std::string> clientUrlsOf(NodeId id) {
+    return {base::text("http://client", id)};
+  }
+
   const raftdaemon::Flags flags_;
   const std::chrono::milliseconds patience_;  // the election timeout
   const std::chrono::milliseconds heartbeatInterval_;

@@ -54,12 +54,8 @@ class Talk {
   std::optional<Status> ended_;
 };
 
-// Retries until the grant has a known result, because the leader may change meanwhile.
 inline void grant(Etcds& etcds, NodeId at, std::int64_t id, std::int64_t seconds) {
-  ASSERT_TRUE(eventually([&] {
-    return etcds.status(at, kLeaseGrant, pb::LeaseGrantRequest{seconds, id}).code !=
-           Code::Unavailable;
-  }));
+  ASSERT_EQ(etcds.status(at, kLeaseGrant, pb::LeaseGrantRequest{seconds, id}), Status());
 }
 
 inline std::string post(Etcds& etcds, const char* path, const std::string& body) {

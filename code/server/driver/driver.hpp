@@ -130,9 +130,9 @@ class Driver {
         [confirmed = std::move(confirmed)](raft::Index) { confirmed(); });
   }
 
+#endif
   const raft::Storage& log() const { return *log_; }  ///< Returns the persisted entries.
 
-#endif
   /// Returns whether this member leads, and the log is not yet in the newest format.
   bool wantsNewFormat() const { return lead_ == id_ && formats_.mayRise(); }
 

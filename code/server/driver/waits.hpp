@@ -33,14 +33,12 @@ class WaitsFor {
     waiting_.erase(id);
   }
 
-#if STAGE >= API
   /// Returns whether a caller on this member is waiting for `id`.
   bool has(std::uint64_t id) {
     const csp::MutexLock lock(lock_);
     return waiting_.contains(id);
   }
 
-#endif
   /// Delivers `result` to the caller that waits for `id`. Does nothing if there is none.
   void trigger(std::uint64_t id, T result = {}) {
     csp::MutexLock lock(lock_);

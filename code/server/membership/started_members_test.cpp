@@ -65,7 +65,6 @@ TEST_F(ServersWithWholeLogs, ReportStartedMembersFromUnappliedEntries) {
   for (const NodeId id : others) {
     ASSERT_TRUE(eventually([&] { return infoOf(id, 4).isPromoted; }));
   }
-  electionTimeout_ = kLong;
   for (const NodeId id : others) {
     kill(id);
     Lines lines;

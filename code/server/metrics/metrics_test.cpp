@@ -63,6 +63,7 @@ TEST_F(Servers, CountLeaderChangesAndSendFailures) {
   const std::uint64_t before = changes();
   EXPECT_GE(before, 1U);
   kill(lead);
+  elect();
   EXPECT_TRUE(test::eventually([&] { return changes() > before; }));
   EXPECT_TRUE(test::eventually([&] {
     return server(leader()).metrics().with(

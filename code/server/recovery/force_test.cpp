@@ -261,6 +261,7 @@ TEST_F(ForcedServers, RejectAnOldMemberAndLetANewOneReplayTheLog) {
   up_.clear();
   force(1);
   start(1);
+  elect(1);
   add(1, "tea");
   start(2);
   EXPECT_EQ(server(2).ended().recv(), Error(rafthttp::Errc::MemberRemoved));
@@ -287,6 +288,7 @@ TEST_F(ForcedServers, NeverConnectToARemovedMemberWhileApplyingTheLog) {
   ASSERT_TRUE(listener) << listener.error().message();
   start(1);
   EXPECT_TRUE(server(1).isIdRemoved(2));
+  elect(1);
   add(1, "tea");
   EXPECT_EQ(streams.load(), 0);
 }

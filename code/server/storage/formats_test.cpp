@@ -21,17 +21,6 @@ class Updates : public Servers {
     newestFormat_ = newestFormat;
     start(id);
   }
-  // Retries the proposal, because a leader that is disconnected loses the ones it
-  // received.
-  void insist(const std::string& line) {
-    EXPECT_TRUE(eventually([&] {
-      const auto [soon, cancel] = csp::withTimeout({}, kAWhile / 5);
-      std::ignore = server(1).propose(soon, line);
-      (void)soon.done().recv();
-      cancel();
-      return lines(1).find(line) != std::string::npos;
-    }));
-  }
   void startOld(NodeId id) { restart(id, "3.6.0+raftkv", 0); }
   void startNew(NodeId id) { restart(id, "3.6.0+raftkv", kNewest); }
 };
@@ -42,6 +31,7 @@ TEST_F(Updates, ActivateANewFormatWhenAllMembersReadIt) {
   startNew(2);
   startOld(1);  // a rollback
   startNew(1);
+  elect(1);
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(server(1).format(), 1U);
   EXPECT_EQ(server(2).format(), 1U);
@@ -51,7 +41,7 @@ TEST_F(Updates, ActivateANewFormatWhenAllMembersReadIt) {
   }
 
   startOld(3);  // too late for a rollback
-  insist("tea");
+  add(1, "tea");
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(lines(3).find("tea"), std::string::npos);
   startNew(3);
@@ -62,7 +52,8 @@ TEST_F(Updates, KeepTheOldFormatWhileAMemberIsDown) {
   kill(3);
   startNew(1);
   startNew(2);
-  insist("tea");
+  elect(1);
+  add(1, "tea");
   EXPECT_FALSE(allRead(kNewest, founders_, {.id = 1, .urls = {urls_[1]}}));
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(server(1).format(), 1U);
@@ -93,6 +84,7 @@ TEST_F(Updates, RecordANewFormatBeforeWritingItsEntries) {
     }
   });
   for (const NodeId id : {1U, 2U, 3U}) startNew(id);
+  elect(1);
   EXPECT_TRUE(eventually([&] { return noted > 0; }));
   EXPECT_EQ(missed, 0);
   kill(1);
@@ -104,10 +96,11 @@ TEST_F(Updates, EndConnectionsWithOldMembers) {
   startOld(3);
   startNew(1);
   startNew(2);
-  insist("tea");
+  elect(1);
+  add(1, "tea");
   ASSERT_TRUE(eventually([&] { return lines(3).find("tea") != std::string::npos; }));
-  insist(markOf(kNewest));
-  insist("milk");
+  add(1, markOf(kNewest));
+  add(1, "milk");
   (void)csp::after(kAWhile).recv();
   EXPECT_EQ(lines(3).find("milk"), std::string::npos);
 }

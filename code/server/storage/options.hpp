@@ -37,6 +37,11 @@ struct Options {
   /// message needs its own request, and a busy leader's heartbeats crowd out its
   /// snapshot.
   std::vector<MemberInfo> others = {};
+
+  /// Tests set this to false to decide each election with Server::campaign. Raft then
+  /// never times out: no follower campaigns, and no leader steps down or abandons a
+  /// transfer. The server's own deadlines still follow `electionTimeout`.
+  bool hasElectionTimer = true;
 };
 
 }  // namespace server

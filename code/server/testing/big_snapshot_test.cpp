@@ -5,6 +5,7 @@
 #include <string>
 
 #include "csp/channel.hpp"
+#include "csp/eventually_test.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "fs/folder_test.hpp"
@@ -112,12 +113,13 @@ TEST_F(BigSnapshot, FailedWriteMakesAllLaterSavesFail) {
   storage.saveAside({.data = "ours", .metadata = {.index = 1, .term = 1}});
   disk.word.send(kFull);
   Error error;
-  for (raft::Term term = 2; !error && term < 2000; ++term) {
-    error = storage.save({.term = term, .commit = 1}, {});
-    (void)csp::after(std::chrono::milliseconds(2)).recv();
-  }
+  raft::Term term = 1;
+  EXPECT_TRUE(csp::eventually([&] {
+    error = storage.save({.term = ++term, .commit = 1}, {});
+    return bool(error);
+  }));
   EXPECT_EQ(error, kFull);
-  EXPECT_EQ(storage.save({.term = 3000, .commit = 1}, {}), kFull);
+  EXPECT_EQ(storage.save({.term = term + 1, .commit = 1}, {}), kFull);
 }
 
 TEST_F(BigSnapshot, SuccessDoesNotClearAnotherWritesError) {

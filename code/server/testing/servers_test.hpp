@@ -1,4 +1,5 @@
-// A test fixture with three local members that communicate over HTTP.
+// A test fixture with three local members that communicate over HTTP. Member 1 leads
+// at first, and the leader changes only when the test says so.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -21,6 +22,7 @@
 #include "rafthttp/listener.hpp"
 #include "server/membership/identity.hpp"
 #include "server/server.hpp"
+#include "server/testing/elections_test.hpp"
 
 namespace server::test {
 
@@ -90,11 +92,13 @@ class Servers : public testing::Test {
       founders_.push_back({.id = id, .peerUrls = {urls_[id]}});
     }
     for (const NodeId id : {1U, 2U, 3U}) start(id, founders_);
+    elect(1);
     EXPECT_TRUE(eventually([&] {  // all have published, and no change is pending
       return std::ranges::none_of(server(1).members(), [](const MemberInfo& member) {
         return member.clientUrls.empty();
       });
     }));
+    settle();
   }
   // Picks a free port, which stays available while the member is down: outgoing
   // connections use 127.0.0.1, and other test processes use other loopback addresses.
@@ -117,6 +121,7 @@ class Servers : public testing::Test {
         .readIndexRetry = readIndexRetry_,
         .limits = {
             .snapshotCount = snapshotCount_, .catchUpEntries = 5, .segmentSize = 8192}};
+    options.hasElectionTimer = hasElectionTimer_;
     options.limits.maxApplyQueueBytes = maxApplyQueueBytes_;
     options.limits.maxUncommittedBytes = maxUncommittedBytes_;
     if (asksForOthers_) options.others = askForOthers(founders_, options.peer);
@@ -139,7 +144,7 @@ class Servers : public testing::Test {
       if (fails) disks_[id].failNextSync();
     });
     start(id);
-    EXPECT_TRUE(eventually([&] { return lines(id) == lines(leader()); }));
+    settle();
   }
   // Leaves only the leader and `ill` running, fails the disk of `ill`, and expects that
   // nothing is committed.
@@ -147,16 +152,10 @@ class Servers : public testing::Test {
     const NodeId lead = leader();
     kill(1 + 2 + 3 - lead - ill);
     isIll = true;
-    // On a busy machine, the leader may step down first. `ill` then fails in the next
-    // election, and the proposal would wait for a leader forever.
-    const auto [ctx, cancel] = csp::withTimeout({}, std::chrono::seconds(5));
-    const Error error = server(lead).propose(ctx, "beer");
-    cancel();
-    EXPECT_TRUE(!error || server(lead).status().softState.lead != lead)
-        << error.message();
+    EXPECT_FALSE(server(lead).propose({}, "beer"));
     EXPECT_EQ(server(ill).ended().recv(),
               Error(std::make_error_code(std::errc::io_error)));
-    (void)csp::after(std::chrono::milliseconds(50)).recv();  // time for a response
+    (void)csp::after(std::chrono::milliseconds(50)).recv();  // time for a wrong commit
     EXPECT_EQ(lines(lead).find("beer"), std::string::npos);
     kill(ill);
   }
@@ -190,15 +189,27 @@ class Servers : public testing::Test {
     return found == all.end() ? MemberInfo() : *found;
   }
 
-  NodeId leader() {
-    NodeId found = raft::kNone;
-    EXPECT_TRUE(eventually([&] {
-      for (const auto& [id, running] : up_) {
-        if (running->server->status().softState.lead == id) found = id;
-      }
-      return found != raft::kNone;
-    }));
-    return found;
+  // These functions are described in server/testing/elections_test.hpp.
+  NodeId elect(NodeId id = raft::kNone) { return holdElection(up_, id); }
+  void depose() { deposeLeader(up_); }
+  void settle() { awaitApplied(up_); }
+  NodeId leader() { return awaitLeader(up_); }
+
+  // Lets the leader choose a successor as it does at a shutdown, and returns the
+  // successor.
+  NodeId transferLeadership() {
+    const NodeId old = leader();
+    server(old).tryTransferLeadershipOnShutdown();
+    EXPECT_TRUE(eventually([&] { return leader() != old; }));
+    return leader();
+  }
+  // Restarts the three founders with the current settings, and elects member 1.
+  void restartAll() {
+    settle();
+    up_.clear();
+    for (const NodeId id : {1U, 2U, 3U}) start(id);
+    elect(1);
+    settle();
   }
   NodeId follower() {
     const NodeId lead = leader();
@@ -207,26 +218,14 @@ class Servers : public testing::Test {
     }
     return raft::kNone;
   }
-  // Proposes `line` until it is applied. After a change of the leader, a member may
-  // reject the proposal, and the new leader may lack a proposal that was accepted.
+  // Proposes `line` as soon as the apply queue has space, and waits until it is applied.
   void add(NodeId by, const std::string& line) {
     const auto [ctx, cancel] = csp::withTimeout({}, kLong);
-    const auto isApplied = [&] { return lines(by).find(line) != std::string::npos; };
-    do {
-      while (server(by).propose(ctx, line)) {
-        ASSERT_FALSE(ctx.err());
-      }
-      const csp::RecvChannel<csp::Unit> termIsOver = server(by).termIsOver();
-      ASSERT_TRUE(eventually([&] {
-        return isApplied() || csp::select(csp::recv(termIsOver, [] { return true; }),
-                                          csp::otherwise([] { return false; }));
-      }));
-      // A delayed message may still deliver the proposal, and a retry would duplicate it.
-      for (int i = 0; i < 300 && !isApplied(); ++i) {
-        (void)csp::after(std::chrono::milliseconds(10)).recv();
-      }
-    } while (!isApplied());
+    while (server(by).propose(ctx, line)) {
+      ASSERT_FALSE(ctx.err());
+    }
     cancel();
+    ASSERT_TRUE(eventually([&] { return lines(by).find(line) != std::string::npos; }));
   }
 
   raft::Index snapshotCount_;
@@ -243,7 +242,8 @@ class Servers : public testing::Test {
   std::uint64_t maxUncommittedBytes_ = Limits().maxUncommittedBytes;
   bool asksForOthers_ = false;
   std::chrono::milliseconds readIndexRetry_{500};
-  std::chrono::milliseconds electionTimeout_{100};
+  std::chrono::milliseconds electionTimeout_{100};  // the period of the server's retries
+  bool hasElectionTimer_ = false;
   std::map<NodeId, std::unique_ptr<Running>> up_;
 };
 

@@ -10,13 +10,10 @@ class BlockedApplications : public Servers {
 
   raft::Index commitAt(NodeId id) { return server(id).status().hardState.commit; }
 
-  // Proposes again if an election on a busy machine loses the entry.
   void commitEverywhere(const std::string& line) {
-    raft::Index before = 0;
-    for (const auto& [id, running] : up_) before = std::max(before, commitAt(id));
+    const raft::Index before = server(leader()).log().lastIndex();
+    EXPECT_FALSE(server(leader()).propose({}, line));
     EXPECT_TRUE(eventually([&] {
-      const csp::Cancellable soon = csp::withTimeout({}, std::chrono::seconds(1));
-      std::ignore = server(leader()).propose(soon.context, line);
       return std::ranges::all_of(up_,
                                  [&](auto& up) { return commitAt(up.first) > before; });
     }));
@@ -28,13 +25,11 @@ TEST_F(BlockedApplications, DelayNeitherAppendsNorElectionsNorMembershipChanges)
   kill(first);
   std::vector<std::unique_lock<csp::Mutex>> blocked;
   for (const auto& [id, running] : up_) blocked.push_back(running->lines.block());
+  const NodeId second = elect();
   for (int i = 0; i < 10; ++i) commitEverywhere("tea");  // a snapshot becomes due
   invite(4);
-  const NodeId second = leader();
-  EXPECT_TRUE(eventually([&] {
-    server(second).tryTransferLeadershipOnShutdown();
-    return leader() != second;
-  }));
+  for (int i = 0; i < 2; ++i) commitEverywhere("tea");  // the change is no longer pending
+  transferLeadership();
   commitEverywhere("milk");
   EXPECT_LT(server(second).status().applied, commitAt(second));
   const csp::Cancellable soon = csp::withTimeout({}, std::chrono::milliseconds(100));
@@ -50,6 +45,7 @@ TEST_F(BlockedApplications, MakeTheServerRejectProposalsUntilTheQueueDrains) {
   maxApplyQueueBytes_ = 1;
   kill(1);
   start(1);
+  elect(1);
   const csp::Cancellable later = csp::withTimeout({}, kLong);
   for (const char* line : {"bread", "butter"}) {
     ASSERT_FALSE(server(1).linearizableReadNotify(later.context));
@@ -68,9 +64,8 @@ TEST_F(BlockedApplications, OnTheFollowersDoNotLetTheLeadersLogGrowForever) {
     kill(id);
     start(id);
   };
-  electionTimeout_ = std::chrono::milliseconds(500);
   maxUncommittedBytes_ = 100;
-  for (const NodeId id : {1U, 2U, 3U}) restart(id);
+  restartAll();
   const NodeId lead = leader();
   maxApplyQueueBytes_ = 1;
   std::vector<std::unique_lock<csp::Mutex>> blocked;

@@ -16,7 +16,6 @@ class SlowDisks : public Servers {
   // Replaces the cluster with a new one on the slow disks.
   void startCluster(raft::Index catchUpEntries) {
     up_.clear();
-    electionTimeout_ = std::chrono::milliseconds(500);
     prepare_ = [this, catchUpEntries](Options& options, Lines& lines) -> fs::Directory& {
       lines.usesFile = true;
       options.limits.savesAside = true;
@@ -27,14 +26,14 @@ class SlowDisks : public Servers {
       return slow_[options.peer.id];
     };
     for (const NodeId id : {1U, 2U, 3U}) start(id, founders_);
+    elect(1);
   }
 
   // Fills log segments and causes snapshots until `isDone` returns true.
   template <class Condition>
   bool proposeUntil(Condition isDone) {
     return eventually([&] {
-      const csp::Cancellable soon = csp::withTimeout({}, std::chrono::seconds(1));
-      std::ignore = server(leader()).propose(soon.context, std::string(500, 'x'));
+      EXPECT_FALSE(server(leader()).propose({}, std::string(500, 'x')));
       return isDone();
     });
   }
