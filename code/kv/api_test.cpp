@@ -13,6 +13,7 @@
 #include <string>
 #include <utility>
 
+#include "csp/eventually_test.hpp"
 #include "kv/api_test.hpp"
 #include "raftnet/responses.hpp"
 #include "raftnet/sockets.hpp"
@@ -135,13 +136,14 @@ TEST_F(Api, PendingRequestsFailWhenTheMemberStops) {
     httplib::Client waits("127.0.0.1", port());
     EXPECT_EQ(waits.Put("/kv/color", "blue", "text/plain")->status, 503);
   });
-  (void)csp::after(std::chrono::milliseconds(100)).recv();  // lets the put arrive
+  EXPECT_TRUE(csp::eventually([&] { return server().metrics().proposalsPending > 0; }));
   server().stop();
   late.join();
 }
 
 // The membership changes block, because the second member never responds.
 TEST_F(LenientApi, ServesStatusWhileMembershipChangesBlock) {
+  isPatient_ = true;
   std::vector<csp::Thread> clients;
   for (int i = 2; i < 12; ++i) {
     clients.emplace_back([this, port = std::to_string(i)] {
@@ -149,9 +151,9 @@ TEST_F(LenientApi, ServesStatusWhileMembershipChangesBlock) {
       client.Post("/members", R"({"peerURLs": ["http://127.0.0.1:)" + port + "\"]}", "");
     });
   }
-  while (server().members().size() != 2) csp::yield();
-  (void)csp::after(std::chrono::milliseconds(100)).recv();  // lets the others block too
-  client().set_read_timeout(raftnet::kRequestTimeout / 2);
+  EXPECT_TRUE(
+      csp::eventually([&] { return queued_ == 10 && server().members().size() == 2; }));
+  client().set_read_timeout(std::chrono::seconds(30));
   EXPECT_TRUE(client().Get("/status"));
   server().stop();
   for (csp::Thread& client : clients) client.join();

@@ -26,8 +26,13 @@ class Api : public testing::Test {
     server_ = *server::Server::start(disk_, std::move(options), store_);
     raftdaemon::Flags named = flags;
     named.name = "one";
-    http_ =
-        *raftnet::HttpServer::open("http://127.0.0.1:0", newApi(named, *server_, store_));
+    const auto handle = [this,
+                         api = newApi(named, *server_, store_)](raftnet::HttpCall call) {
+      if (isPatient_) call.request().came += std::chrono::hours(1);
+      api(std::move(call));
+      ++queued_;
+    };
+    http_ = *raftnet::HttpServer::open("http://127.0.0.1:0", handle);
     client_ = std::make_unique<httplib::Client>("127.0.0.1", http_->port());
   }
   ~Api() override { server_->stop(); }
@@ -39,6 +44,10 @@ class Api : public testing::Test {
   int port() const { return http_->port(); }
   httplib::Client& client() { return *client_; }
   server::Server& server() { return *server_; }
+
+  csp::Atomic<bool> isPatient_ =
+      false;                     // whether requests get an hour until they time out
+  csp::Atomic<int> queued_ = 0;  // the requests that the API has taken
 
  private:
   fs::MemoryDisk disk_;

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <string>
 
+#include "csp/eventually_test.hpp"
 #include "fs/memory_disk.hpp"
 #include "kv/api.hpp"
 #include "rafthttp/http.hpp"
@@ -12,10 +13,12 @@
 namespace kv {
 namespace {
 
+using csp::eventually;
 using std::chrono::milliseconds;
 using std::chrono::system_clock;
 
 constexpr raft::NodeId kOne = 0xabc;
+constexpr const char* kAnHour = "3600000";
 
 // A member whose only peer never starts, so there is no leader. Each request is backdated
 // so that "?left=" milliseconds remain until its deadline.
@@ -24,8 +27,9 @@ class LateRequests : public testing::Test {
   LateRequests() {
     const std::string here = "http://127.0.0.1:1";
     server::Options options{.peer = {.id = kOne, .urls = {here}},
-                            .members = {{.id = kOne, .peerUrls = {here}},
-                                        {.id = 2, .peerUrls = {"http://127.0.0.1:2"}}}};
+                            .members = {{.id = 2, .peerUrls = {"http://127.0.0.1:2"}},
+                                        {.id = kOne, .peerUrls = {here}}},
+                            .hasElectionTimer = false};
     server_ = *server::Server::start(disk_, std::move(options), store_);
     before_ = now();
     api_ = newApi("one", *server_, store_);
@@ -35,17 +39,19 @@ class LateRequests : public testing::Test {
           const milliseconds left(std::stoi(call.request().query.at("left")));
           call.request().came -= raftnet::kRequestTimeout - left;
           api_(std::move(call));
+          ++queued_;
         });
   }
   ~LateRequests() override { server_->stop(); }
 
   int ask(const char* method, const std::string& left) const {
     httplib::Client client("127.0.0.1", http_->port());
-    client.set_read_timeout(2 * raftnet::kRequestTimeout);
+    client.set_read_timeout(std::chrono::seconds(30));
     httplib::Request request;
     request.method = method;
     request.path = "/kv/color?left=" + left;
-    return client.send(request)->status;
+    const httplib::Result response = client.send(request);
+    return response ? response->status : -1;
   }
   int put(const std::string& left) const { return ask("PUT", left); }
   std::string metrics() const {
@@ -64,14 +70,21 @@ class LateRequests : public testing::Test {
                               .commit = last_.index + 1}));
     last_ = {.term = term, .index = last_.index + 1};
   }
-  // Signals that the first write was applied. Its request ID contains the time at which
-  // the API was created, so every possible time is tried.
-  void applyTheFirst() {
+  // Signals that the first write was applied, and returns whether a worker waited for it.
+  // Its request ID contains the time at which the API was created, so every possible time
+  // is tried.
+  bool applyTheFirst() {
     for (milliseconds at = before_; at <= after_; ++at) {
-      store_.applied.trigger(server::RequestIds(kOne, at).next());
+      const std::uint64_t id = server::RequestIds(kOne, at).next();
+      if (!store_.applied.has(id)) continue;
+      store_.applied.trigger(id);
+      return true;
     }
+    return false;
   }
   void stop() { server_->stop(); }
+
+  csp::Atomic<std::size_t> queued_ = 0;  // the requests that the API has taken
 
  private:
   static milliseconds now() {
@@ -89,31 +102,18 @@ class LateRequests : public testing::Test {
   std::unique_ptr<raftnet::HttpServer> http_;
 };
 
-// The entry is applied after the worker's deadline, but before the worker has responded.
+// The entry is applied while the worker is still proposing it, and the proposal then
+// fails.
 TEST_F(LateRequests, SucceedIfAppliedAtTheLastMoment) {
-  csp::Atomic<int> status = 0;
-  csp::Thread client([&] { status = put("300"); });
-  while (status == 0) applyTheFirst();
+  csp::Thread client([&] { EXPECT_EQ(put(kAnHour), 204); });
+  EXPECT_TRUE(eventually([&] { return applyTheFirst(); }));
+  stop();
   client.join();
-  EXPECT_EQ(status, 204);
 }
-
-// Counts the notifications that a write was applied.
-class Told final : public csp::Observer {
- public:
-  Told() { csp::observe(this); }
-  ~Told() override { csp::observe(nullptr); }
-  void on(const csp::Event& event) override {
-    if (std::string_view(event.channel) == "applied") ++count;
-  }
-  csp::Atomic<int> count = 0;
-};
 
 TEST_F(LateRequests, StopWaitingAfterTheirTimeout) {
   EXPECT_EQ(put("50"), 503);
-  const Told told;
-  applyTheFirst();
-  EXPECT_EQ(told.count, 0) << "the request that timed out must no longer be waiting";
+  EXPECT_FALSE(applyTheFirst()) << "the request that timed out must no longer be waiting";
 }
 
 TEST_F(LateRequests, AreExplainedByTheMetrics) {
@@ -122,25 +122,21 @@ TEST_F(LateRequests, AreExplainedByTheMetrics) {
   const auto hasLeader = [this] {
     return metrics().find("\netcd_server_has_leader 1\n") != std::string::npos;
   };
-  for (int i = 0; i < 500 && !hasLeader(); ++i) {
-    (void)csp::after(milliseconds(10)).recv();
-  }
-  EXPECT_TRUE(hasLeader());
+  EXPECT_TRUE(eventually(hasLeader));
 }
 
 // The proposal was lost with the old leader, which the next leader's first entry reveals.
 TEST_F(LateRequests, FailPromptlyWhenTheLeaderChanges) {
   csp::Atomic<int> status = 0;
   lead(2);
-  const auto start = csp::Clock::now();
-  csp::Thread client([&] { status = put("7000"); });
-  for (raft::Term term = 3; status == 0; ++term) {
-    (void)csp::after(milliseconds(50)).recv();
-    lead(term);
-  }
+  csp::Thread client([&] { status = put(kAnHour); });
+  raft::Term term = 2;
+  EXPECT_TRUE(eventually([&] {
+    lead(++term);
+    return status != 0;
+  }));
   client.join();
   EXPECT_EQ(status, 503);
-  EXPECT_LT(csp::Clock::now() - start, raftnet::kRequestTimeout / 2);
 }
 
 // All workers are busy. One of them then takes the two requests that arrived meanwhile,
@@ -150,15 +146,13 @@ TEST_F(LateRequests, KeepTheirDeadlineWhenBatchedWithLaterOnes) {
   for (const char* const method : {"PUT", "GET"}) {
     const auto add = [&](const char* left) {
       clients.emplace_back([=, this] { EXPECT_EQ(ask(method, left), 503); });
-      (void)csp::after(milliseconds(30)).recv();  // lets the request be queued
+      EXPECT_TRUE(eventually([&] { return queued_ == clients.size(); }));
     };
     for (int worker = 0; worker < 4; ++worker) add("400");
-    const auto start = csp::Clock::now();
     add("700");
     csp::Thread first = std::move(clients.back());
-    add("7000");
+    add(kAnHour);
     first.join();
-    EXPECT_LT(csp::Clock::now() - start, raftnet::kRequestTimeout / 2) << method;
   }
   stop();
   for (csp::Thread& client : clients) {

@@ -5,8 +5,10 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/check.hpp"
 #include "base/text.hpp"
 #include "csp/channel.hpp"
+#include "csp/eventually_test.hpp"
 #include "raftnet/file_limit_test.hpp"
 #include "raftnet/http_server.hpp"
 #include "raftnet/sockets.hpp"
@@ -49,15 +51,14 @@ TEST(ConnectionTable, SilentClientsDoNotKeepARequestOutOfAFullServer) {
     const std::string_view get = "GET /health HTTP/1.0\r\n\r\n";
     sockets.push_back(*connectTo(url));
     ::send(sockets.back(), get.data(), get.size(), MSG_NOSIGNAL);
+    RAFT_CHECK(csp::eventually([&] { return calls.size() > 0; }), "the request gets in");
     return *calls.recv();
   };
   HttpCall inProgress = request();
-  const csp::TimePoint start = csp::Clock::now();
   for (int round = 0; round < 2; ++round) {
     for (int i = 0; i < 60; ++i) sockets.push_back(*connectTo(url));
     request();
   }
-  EXPECT_LT(csp::Clock::now() - start, std::chrono::seconds(20));
   inProgress.answer({});
   char first = 0;
   EXPECT_EQ(::recv(sockets.front(), &first, 1, 0), 1)

@@ -2,7 +2,7 @@
 
 #include <gtest/gtest.h>
 
-#include <chrono>
+#include <ctime>
 #include <memory>
 #include <string>
 #include <vector>
@@ -166,9 +166,10 @@ TEST(Codec, ASnapshotInManyPartsIsReadAtOnce) {
   Message m{.snapshot = std::make_shared<const Snapshot>(large)};
   std::string bytes = marshal(m);
   for (int i = 0; i < 100'000; ++i) bytes += "\x4a\x00"s;
-  const auto start = std::chrono::steady_clock::now();
+  const std::clock_t start =
+      std::clock();  // CPU time, which other processes do not affect
   EXPECT_EQ(*readBack<Message>(bytes).snapshot, large);
-  EXPECT_LT(std::chrono::steady_clock::now() - start, std::chrono::seconds(5));
+  EXPECT_LT(std::clock() - start, 5 * CLOCKS_PER_SEC);
 }
 
 TEST(Codec, NumbersMayBePacked) {
