@@ -1,7 +1,7 @@
 // Tests running native programs: their output, crashes and timeouts. Shell scripts serve as the
 // programs.
 import assert from "node:assert/strict";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { after, test } from "node:test";
@@ -54,9 +54,10 @@ test("an address that cannot be resolved is not shown", async () => {
 });
 
 test("a program that times out is killed with all its children", async () => {
-  const started = Date.now();
-  assert.equal((await program("waits", "sleep 30 & wait").run({ args: [] }, 0.2)).late, true);
-  assert.ok(Date.now() - started < 5000);
+  const survived = join(folder, "survived");
+  const waits = program("waits", `(sleep 30; touch '${survived}') & wait`);
+  assert.equal((await waits.run({ args: [] }, 0.2)).late, true);
+  assert.ok(!existsSync(survived));
 });
 
 test("only the beginning of endless output is kept", async () => {

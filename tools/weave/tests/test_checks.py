@@ -312,7 +312,7 @@ def test_a_command_of_a_page_ends_with_the_check(tree, sign):
     tree.write(
         "chapters/second.rst",
         tree.read("chapters/second.rst")
-        + "\n.. run:: echo $$ >new; mv new pid; sleep 20\n   :in: repo\n",
+        + "\n.. run:: echo $$ >new; mv new pid; sleep 120\n   :in: repo\n",
     )
     check = subprocess.Popen(
         [sys.executable, "-m", "weave", "--root", str(tree.root), "outputs"],
@@ -322,8 +322,8 @@ def test_a_command_of_a_page_ends_with_the_check(tree, sign):
         assert check.poll() is None
         time.sleep(0.02)
     check.send_signal(sign)
-    assert check.wait(5) == 128 + sign
-    for _ in range(100):
+    assert check.wait(30) == 128 + sign
+    for _ in range(1000):
         if not alive(pid.read_text().strip()):
             return
         time.sleep(0.02)

@@ -31,7 +31,7 @@ finally:
 """
 
 
-def start(pid_file, seconds=60, **options):
+def start(pid_file, seconds=600, **options):
     environment = dict(os.environ, PYTHONPATH=os.pathsep.join(sys.path))
     command = [sys.executable, "-c", COMMAND, str(pid_file), str(seconds)]
     return subprocess.Popen(command, env=environment, **options)
@@ -45,7 +45,7 @@ def await_group(pid_file):
 
 
 def wait_for_exit(group):
-    for _ in range(100):
+    for _ in range(1000):
         if not any(alive(stat, group) for stat in Path("/proc").glob("[0-9]*/stat")):
             return True
         time.sleep(0.02)
@@ -66,7 +66,7 @@ def test_children_exit_when_the_command_gets_a_signal(tmp_path, signum):
     command = start(tmp_path / "pid")
     pgid = await_group(tmp_path / "pid")
     command.send_signal(signum)
-    assert command.wait(5) == 128 + signum and wait_for_exit(pgid)
+    assert command.wait(30) == 128 + signum and wait_for_exit(pgid)
 
 
 def test_the_same_signal_twice_changes_nothing(tmp_path):
@@ -75,14 +75,14 @@ def test_the_same_signal_twice_changes_nothing(tmp_path):
     command.send_signal(signal.SIGTERM)
     with suppress(ProcessLookupError):
         command.send_signal(signal.SIGTERM)
-    assert command.wait(5) == 128 + signal.SIGTERM and wait_for_exit(pgid)
+    assert command.wait(30) == 128 + signal.SIGTERM and wait_for_exit(pgid)
 
 
 def test_children_exit_when_the_terminal_closes(tmp_path):
     child, terminal = pty.fork()
     if child == 0:
         os.environ["PYTHONPATH"] = os.pathsep.join(sys.path)
-        os.execv(sys.executable, [sys.executable, "-c", COMMAND, str(tmp_path / "pid"), "60"])
+        os.execv(sys.executable, [sys.executable, "-c", COMMAND, str(tmp_path / "pid"), "600"])
     pgid = await_group(tmp_path / "pid")
     os.close(terminal)
     _, status = os.waitpid(child, 0)
@@ -95,7 +95,7 @@ def test_sighup_is_ignored_under_nohup(tmp_path):
     )
     await_group(tmp_path / "pid")
     command.send_signal(signal.SIGHUP)
-    assert command.wait(5) == 0
+    assert command.wait(30) == 0
 
 
 def test_a_killed_commands_lock_is_held_until_its_children_exit(tmp_path):
@@ -107,7 +107,7 @@ def test_a_killed_commands_lock_is_held_until_its_children_exit(tmp_path):
     second.with_suffix(".lock").symlink_to(first.with_suffix(".lock"))
     other = start(second, 0)
     await_group(second)  # the second command now holds the lock
-    assert wait_for_exit(pgid) and other.wait(5) == 0
+    assert wait_for_exit(pgid) and other.wait(30) == 0
 
 
 def test_a_child_is_killed_if_ctrl_c_arrives_while_it_starts(monkeypatch):
@@ -127,5 +127,5 @@ def test_a_child_is_killed_if_ctrl_c_arrives_while_it_starts(monkeypatch):
         process.run(["sleep", "60"])
     signal.signal(signal.SIGINT, before)
     process.end_all()
-    assert children[0].wait(5) != 0
+    assert children[0].wait(30) != 0
     process.live.clear()

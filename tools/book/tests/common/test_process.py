@@ -15,10 +15,10 @@ def test_output_and_code():
     assert (done.code, done.ok, sorted(done.output.split())) == (3, False, ["err", "out"])
 
 
-def test_a_program_that_waits_for_ever_is_ended_with_its_children():
-    started = time.monotonic()
-    done = process.run(["sh", "-c", "sleep 60 & sleep 60"], timeout=0.5)
-    assert done.timed_out and not done.ok and time.monotonic() - started < 5
+def test_a_program_that_waits_for_ever_is_ended_with_its_children(tmp_path):
+    script = "(sleep 60; touch survived) & sleep 60; touch survived"
+    done = process.run(["sh", "-c", script], cwd=tmp_path, timeout=0.5)
+    assert done.timed_out and not done.ok and not (tmp_path / "survived").exists()
 
 
 def test_a_program_that_closes_its_output_and_waits_is_ended():

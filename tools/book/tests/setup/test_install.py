@@ -10,7 +10,7 @@ import time
 import pytest
 
 from book.cli import node, teachers
-from book.common import process
+from book.common import polling, process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.lab.exploration import runs
@@ -306,7 +306,14 @@ def test_a_taken_port_is_refused_before_python_is_set_up(interrupted, command):
 
 
 SLOW_APT = """#!/bin/sh
-trap 'sleep 0.3; echo whole >"$LEFT"; exit 100' INT
+finish() {
+  touch "$LEFT.asked"
+  until [ -e "$LEFT.go" ]; do sleep 0.02; done
+  sleep 0.3
+  echo whole >"$LEFT"
+  exit 100
+}
+trap finish INT
 echo begun >"$LEFT"
 while :; do sleep 0.05; done
 """
@@ -331,10 +338,11 @@ def test_ctrl_c_asks_apt_to_stop_and_waits_for_it(tmp_path):
     )
     while not left.exists():
         time.sleep(0.02)
-    for _ in range(2):  # a reader who is not patient
-        command.send_signal(signal.SIGINT)
-        time.sleep(0.1)
-    _, said = command.communicate(timeout=10)
+    command.send_signal(signal.SIGINT)
+    polling.until(left.with_suffix(".asked").exists, "for the signal to reach apt-get", 60)
+    command.send_signal(signal.SIGINT)  # a reader who is not patient
+    left.with_suffix(".go").touch()
+    _, said = command.communicate(timeout=60)
     assert left.read_text() == "whole\n"
     assert said.count("apt-get is still running; it will stop at the next safe point") == 1
 

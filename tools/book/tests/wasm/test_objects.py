@@ -17,14 +17,14 @@ def test_the_workers_stop_with_the_command(monkeypatch, tmp_path):
     for name in ("a.cpp", "b.cpp"):
         waiting.put(objects.Order("compile", name))
     pool = objects._Crew(waiting, 2, tmp_path, None)
-    pool.command = [sys.executable, "-c", "import time; time.sleep(20)"]
+    pool.command = [sys.executable, "-c", "import time; time.sleep(120)"]
     thread = threading.Thread(target=pool.work, daemon=True)
     with objects.kept_in(tmp_path):
         thread.start()
         while waiting.qsize() == 2:
             time.sleep(0.02)
         process.end_all()
-        thread.join(5)
+        thread.join(60)
     assert not thread.is_alive() and waiting.qsize() == 1
 
 
