@@ -33,7 +33,7 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     body = context.get("body", "")
     if not app.config.weave_etcd_source or not any(url in body for url in PREFIXES.values()):
         return
-    scripts = {
+    scripts: dict[str, dict[str, str]] = {
         "pane": {},
         "etcd_file": {"root": "../" * page.count("/") or "./"},
         "etcd_links": {**PREFIXES, "etcd-folders": " ".join(links.ETCD_FOLDERS)},
