@@ -1,4 +1,4 @@
-// Tests what a Backend asks about the etcds, and when it wants a snapshot or stops.
+// Tests what a Backend asks about the etcds, and when it wants a snapshot.
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
@@ -63,17 +63,12 @@ TEST_F(BackendAmongEtcds, AnEntryThatWouldStopAnEtcdIsNotReplayed) {
   EXPECT_FALSE(needsSnapshot({.header = {0, "ada"}, .request = pb::PutRequest{"\xe9"}}));
 }
 
-TEST_F(BackendAmongEtcds, StopsIfTheEtcdsHaveAcceptedWhatItRejected) {
-  needsSnapshot(reversed);
-  putWithAuthRevision(
-      3);  // without etcds, this can only be a token from before a restore
+// The revision comes from the client's token, which may be from before a restore.
+TEST_F(BackendAmongEtcds, AppliesAnEntryWhoseAuthRevisionIsAhead) {
   lacksFix = false;
   needsSnapshot(reversed);
-  putWithAuthRevision(2);
-  putWithAuthRevision(UINT64_MAX);
-  GTEST_FLAG_SET(death_test_style, "threadsafe");
-  EXPECT_EXIT(putWithAuthRevision(3), testing::ExitedWithCode(1),
-              "auth revision is ahead");
+  putWithAuthRevision(store.authStore()->revision() + 1);
+  EXPECT_EQ(store.view().currentRev(), 2);
 }
 
 struct EncodedTxn {

@@ -269,9 +269,6 @@ class Backend final : public server::Application {
 #if STAGE >= AUTH
   auth::Hooks authHooks_ RAFT_GUARDED_BY(lock_);
 #endif
-#if STAGE >= JOIN_ETCD
-  bool mayHaveMissedAuthChange_ = false;  // only applyAmongEtcds() uses it
-#endif
 
   // While visible_ points to the store in contents_, changing that store takes both
   // locks.

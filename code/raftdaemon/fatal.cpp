@@ -16,9 +16,6 @@
 #include <new>
 #include <system_error>
 
-#if STAGE >= JOIN_ETCD
-#include "auth/error.hpp"
-#endif
 #include "csp/machine.hpp"
 #include "raftdaemon/log_output.hpp"
 #include "rafthttp/format.hpp"
@@ -103,9 +100,7 @@ void enableFailureTimestamps() {
 std::string remedyFor(base::Error why, const std::string& otherwise) {
   if (rafthttp::isNewerFormat(why)) return kNewer;
 #if STAGE >= JOIN_ETCD
-  if (why == base::Errc::NestedTooDeep || why == auth::Errc::RevisionBehind) {
-    return kSkipEntry;
-  }
+  if (why == base::Errc::NestedTooDeep) return kSkipEntry;
 #endif
   const auto isIt = [why](const Remedy& each) {
     return why == base::Error(each.why, std::generic_category());

@@ -270,6 +270,10 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= AUTH
   VersionMonitor::Hooks versionHooks();
 #endif
+#if STAGE >= JOIN_ETCD
+  Error checkUpdatedLearners(raftpb::ConfChangeType type, raft::NodeId id) const;
+  void saveEtcdReleases();
+#endif
 
   const Options options_;
   const csp::Cancellable until_ = csp::withCancel({});

@@ -103,6 +103,10 @@ void Server::run() {
   };
   const auto process = [&](const raft::ReadyPtr& rd) {
     recordRole(*rd);
+#if STAGE >= JOIN_ETCD
+    saveEtcdReleases();  // before the entries that depend on them
+    versionMonitor_.etcdRules().noteRemovals(rd->committedEntries);
+#endif
 #if STAGE >= PERFORMANCE
     if (const Error error = driver_->process(*withMergedAppends(rd))) return endOn(error);
 #else
@@ -126,10 +130,19 @@ void Server::run() {
            recv(lost_, [&](const std::string& evidence) { endOn(recordLoss(evidence)); }),
            recv(leave, [&] { endOn(rafthttp::Errc::MemberRemoved); }),
            recv(until_.context.done(), [&] { isRunning = false; }));
+#if STAGE >= JOIN_ETCD
+    saveEtcdReleases();
+#endif
   }
   driver_->stop();
 }
 
+#if STAGE >= JOIN_ETCD
+void Server::saveEtcdReleases() {
+  versionMonitor_.etcdRules().releases().save(*disk_, options_.peer.logger);
+}
+
+#endif
 void Server::recordRole(const raft::Ready& rd) {
   if (!rd.softState) return;
   const raft::Term term = rd.hardState ? rd.hardState->term : driver_->term();

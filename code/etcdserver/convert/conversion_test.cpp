@@ -204,6 +204,16 @@ TEST_F(Conversion, LearnerStaysALearner) {
   EXPECT_THAT(result.snapshot.metadata.confState.learners, ElementsAre(1));
 }
 
+TEST_F(Conversion, UpdatedLearnerIsUndecidedBecauseEtcdsReleaseIsUnknown) {
+  history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
+  stopEtcd(0, 1, history.change(ConfChangeType::ConfChangeUpdateNode, 3));
+  ASSERT_EQ(fromEtcd(), "");
+  server::Cluster cluster;
+  cluster.restore(result.storeV2);
+  cluster.restoreRecords(result.storeV2);
+  EXPECT_THAT(cluster.undecidedLearners(), ElementsAre(3));
+}
+
 TEST_F(Conversion, SecondLearnerIsDecidedByEtcdsDatabaseOrLeftInTheLog) {
   const raft::Index first = history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
   const raft::Index second = history.change(ConfChangeType::ConfChangeAddLearnerNode, 4);

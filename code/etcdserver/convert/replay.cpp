@@ -145,6 +145,9 @@ class Replayer {
       if (!isAllowed) single.nodeId = raft::kNone;  // the Cluster skips it
     }
     cluster_.apply(change);
+    if (cluster_.omitsLearnerFlag(change)) {
+      cluster_.setUndecided(change.changes.front().nodeId, true);
+    }
     return true;
   }
 

@@ -35,10 +35,9 @@ void Driver::openConfirmer() {
   if (member_.applied() != commit_) return;  // a membership change may be pending
   const Result<raft::Term> commitTerm = log_->term(commit_);
   if (!commitTerm || *commitTerm != term_) return;
-  raft::quorum::MajorityConfig voters;
-  for (const MemberInfo& each : cluster_.members()) {
-    if (!each.isLearner) voters.insert(each.id);
-  }
+  const raftpb::ConfState& config = member_.members();
+  if (!config.votersOutgoing.empty()) return;  // only Raft counts a joint quorum
+  raft::quorum::MajorityConfig voters(config.voters);
   confirmer_.open(term_, commit_, std::move(voters));
 }
 

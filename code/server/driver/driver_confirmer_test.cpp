@@ -50,6 +50,18 @@ TEST_F(FastReads, AreNotConfirmedByLearners) {
   EXPECT_TRUE(isConfirmed(1));
 }
 
+#if STAGE >= JOIN_ETCD
+TEST_F(FastReads, DoNotCountALearnerThatIsListedAsAVoter) {
+  start(3, 2);
+  for (const NodeId id : {4U, 5U}) at(2).cluster.clearLearnerFlag(id);
+  elect(2);
+  partition({2, 4, 5});
+  EXPECT_FALSE(isConfirmed(2));
+  partition({1, 2});
+  EXPECT_TRUE(isConfirmed(2));
+}
+
+#endif
 TEST_F(FastReads, DoNotWaitForALearner) {
   start(1, 1);
   partition({1});

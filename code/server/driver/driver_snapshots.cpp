@@ -63,6 +63,7 @@ Error Driver::maintainSteps() {
   emptied.bytes = 0;
   if (policy_.hasShrunk(emptied)) applier_.enqueueMeasure();
 #if STAGE >= JOIN_ETCD
+  if (state_.decideLearners()) hooks_.onMembersChanged();
   snapshotIfNeeded();
 #endif
   return advanceSnapshot();

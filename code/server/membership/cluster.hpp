@@ -102,6 +102,13 @@ class Cluster {
   /// Lists the member `id`, which must exist, as a voter. Raft is not affected.
   void clearLearnerFlag(raft::NodeId id);
 
+  /// Returns the learners that an etcd of an unknown release has updated, and may
+  /// therefore list as voters.
+  std::set<raft::NodeId> undecidedLearners() const;
+
+  /// Adds `id` to undecidedLearners(), or removes it.
+  void setUndecided(raft::NodeId id, bool isUndecided);
+
 #endif
   std::string save() const;              ///< Serializes the membership for a snapshot.
   void restore(std::string_view state);  ///< Restores a result of save().
@@ -121,10 +128,16 @@ class Cluster {
 #if STAGE >= JOIN_ETCD
   rafthttp::Version downgradeTarget_ RAFT_GUARDED_BY(lock_);
   std::set<raft::NodeId> raftetcds_ RAFT_GUARDED_BY(lock_);
+  std::set<raft::NodeId> undecided_ RAFT_GUARDED_BY(lock_);
   bool proposesOneLearner_ RAFT_GUARDED_BY(lock_) = false;
 #endif
 };
 
+#if STAGE >= JOIN_ETCD
+/// Returns whether `change` is an update that says nothing but a member's peer URLs.
+bool updatesOnlyUrls(const raftpb::ConfChangeV2& change);
+
+#endif
 /// Calls `use` for each membership change in `log`, up to and including index `last`.
 void forEachChange(const raft::Storage& log, raft::Index last,
                    const std::function<void(const raftpb::ConfChangeV2&)>& use);

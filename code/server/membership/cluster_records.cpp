@@ -15,6 +15,17 @@ rafthttp::Version versionAt(const nlohmann::json& state, const char* path) {
       .value_or(rafthttp::Version());
 }
 
+#if STAGE >= JOIN_ETCD
+std::set<raft::NodeId> idsAt(const nlohmann::json& state, const char* name) {
+  std::set<raft::NodeId> ids;
+  if (!state.contains(name)) return ids;
+  for (const nlohmann::json& id : state.at(name)) {
+    if (id.is_number_unsigned()) ids.insert(id.get<raft::NodeId>());
+  }
+  return ids;
+}
+
+#endif
 }  // namespace
 
 void Cluster::restoreRecords(std::string_view state) {
@@ -26,11 +37,8 @@ void Cluster::restoreRecords(std::string_view state) {
     version_ = versionAt(in, "/Root/Children/0/Children/version/Value");
   }
   downgradeTarget_ = versionAt(in, "/downgradeTarget");
-  raftetcds_.clear();
-  if (!in.contains("raftetcds")) return;
-  for (const nlohmann::json& id : in.at("raftetcds")) {
-    if (id.is_number_unsigned()) raftetcds_.insert(id.get<raft::NodeId>());
-  }
+  raftetcds_ = idsAt(in, "raftetcds");
+  undecided_ = idsAt(in, "undecidedLearners");
 #endif
 }
 
@@ -76,20 +84,39 @@ void Cluster::limitProposalsToOneLearner(bool isLimited) {
   proposesOneLearner_ = isLimited;
 }
 
-bool Cluster::omitsLearnerFlag(const raftpb::ConfChangeV2& change) const {
+bool updatesOnlyUrls(const raftpb::ConfChangeV2& change) {
+  using enum raftpb::ConfChangeType;
   if (change.changes.size() != 1) return false;
-  const auto [type, id] = change.changes.front();
-  if (type != raftpb::ConfChangeType::ConfChangeUpdateNode) return false;
+  if (change.changes.front().type != ConfChangeUpdateNode) return false;
   const auto said = nlohmann::json::parse(change.context.view(), nullptr, false);
-  if (said.contains("isLearner") || said.contains("clientURLs")) return false;
+  return !said.contains("isLearner") && !said.contains("clientURLs");
+}
+
+bool Cluster::omitsLearnerFlag(const raftpb::ConfChangeV2& change) const {
+  if (!updatesOnlyUrls(change)) return false;
   const csp::MutexLock lock(lock_);
-  const auto member = members_.find(id);
+  const auto member = members_.find(change.changes.front().nodeId);
   return member != members_.end() && member->second.isLearner;
 }
 
 void Cluster::clearLearnerFlag(raft::NodeId id) {
   const csp::MutexLock lock(lock_);
   members_.at(id).isLearner = false;
+}
+
+std::set<raft::NodeId> Cluster::undecidedLearners() const {
+  const csp::MutexLock lock(lock_);
+  std::set<raft::NodeId> learners;
+  for (const auto& [id, member] : members_) {
+    if (member.isLearner && undecided_.contains(id)) learners.insert(id);
+  }
+  return learners;
+}
+
+void Cluster::setUndecided(raft::NodeId id, bool isUndecided) {
+  const csp::MutexLock lock(lock_);
+  undecided_.erase(id);
+  if (isUndecided) undecided_.insert(id);
 }
 
 // A change from etcd carries no limit, and etcd before 3.6 always allows one learner.

@@ -17,10 +17,10 @@ namespace {
 constexpr const char* kGenerationKey = "raftetcd";
 constexpr int kGeneration = 2;  // the first release has no such key
 
-httplib::Result getQuickly(const std::string& url, const rafthttp::Config& config,
-                           const char* path) {
+httplib::Result getWithin(std::chrono::seconds timeout, const std::string& url,
+                          const rafthttp::Config& config, const char* path) {
   const auto client = rafthttp::borrowClient(config, url);
-  client->set_read_timeout(std::chrono::seconds(1));
+  client->set_read_timeout(timeout);
   return client->Get(path);
 }
 
@@ -54,19 +54,25 @@ std::optional<PeerVersion> peerVersionIn(std::string_view body) {
 
 // A witness imitates the version of its peers, but unlike etcd it adds its term to the
 // response to `/members`.
-std::optional<PeerVersion> askVersionOf(const MemberInfo& member,
-                                        const rafthttp::Config& config) {
+std::optional<PeerVersion> askVersionWithin(std::chrono::seconds timeout,
+                                            const MemberInfo& member,
+                                            const rafthttp::Config& config) {
   for (const std::string& url : member.peerUrls) {
-    const httplib::Result response = getQuickly(url, config, "/version");
+    const httplib::Result response = getWithin(timeout, url, config, "/version");
     if (!response || response->status != 200) continue;
     std::optional<PeerVersion> peer = peerVersionIn(response->body);
     if (!peer || peer->program != PeerProgram::Etcd) return peer;
-    const httplib::Result members = getQuickly(url, config, "/members");
+    const httplib::Result members = getWithin(timeout, url, config, "/members");
     if (!members || members->status != 200) continue;
     if (members->has_header(kTermHeader)) peer->program = PeerProgram::Witness;
     return peer;
   }
   return std::nullopt;
+}
+
+std::optional<PeerVersion> askVersionOf(const MemberInfo& member,
+                                        const rafthttp::Config& config) {
+  return askVersionWithin(kVersionTimeout, member, config);
 }
 
 std::optional<PeerVersion> askPeerVersion(const MemberInfo& member,

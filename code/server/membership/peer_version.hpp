@@ -12,6 +12,7 @@
 // server/membership/peer_version_test.cpp.
 #pragma once
 
+#include <chrono>
 #include <compare>
 #include <cstdint>
 #include <optional>
@@ -25,6 +26,9 @@ namespace server {
 
 /// The suffix of the version that raftetcd reports to its peers.
 inline constexpr std::string_view kRaftetcdSuffix = "+raftetcd";
+
+/// How long askVersionOf waits for a response.
+inline constexpr std::chrono::seconds kVersionTimeout{1};
 
 /// The programs that can be members of raftetcd's cluster.
 enum class PeerProgram : std::uint8_t { Etcd, Raftetcd, FirstRaftetcd, Witness };
@@ -58,6 +62,11 @@ std::optional<PeerVersion> peerVersionIn(std::string_view body);
 /// Asks `member` for its version. Returns nothing unless it responds within a second.
 std::optional<PeerVersion> askVersionOf(const MemberInfo& member,
                                         const rafthttp::Config& config);
+
+/// Like askVersionOf, but waits up to `timeout` for each response.
+std::optional<PeerVersion> askVersionWithin(std::chrono::seconds timeout,
+                                            const MemberInfo& member,
+                                            const rafthttp::Config& config);
 
 /// Like askVersionOf, but keeps no connection open.
 std::optional<PeerVersion> askPeerVersion(const MemberInfo& member,

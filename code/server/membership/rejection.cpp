@@ -22,6 +22,11 @@ class ChangeRejectionCategory final : public std::error_category {
         return "too many learner members in cluster";
       case ChangeRejection::LastVoter:
         return "re-configuration failed due to not enough started members";
+#if STAGE >= JOIN_ETCD
+      case ChangeRejection::UndecidedLearner:
+        return "an etcd of an unknown release has updated this learner; start that etcd, "
+               "or remove the learner and add it again";
+#endif
     }
     return "unknown error " + std::to_string(code);
   }

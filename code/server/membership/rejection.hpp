@@ -18,6 +18,9 @@ enum class ChangeRejection {
   PeerUrlExists,       ///< Another member has one of the peer URLs.
   TooManyLearners,     ///< The cluster has reached its limit of learners.
   LastVoter,           ///< No voter would remain.
+#if STAGE >= JOIN_ETCD
+  UndecidedLearner,  ///< See Cluster::undecidedLearners. etcd has no such error.
+#endif
 };
 
 /// Makes `ChangeRejection` usable wherever an Error is expected.

@@ -15,6 +15,9 @@
 #include "server/recovery/recovery.hpp"
 #include "server/storage/formats.hpp"
 #include "server/storage/state.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/version/etcd_rules.hpp"
+#endif
 
 namespace server {
 namespace {
@@ -115,6 +118,13 @@ Result<bool> forceNewCluster(fs::Directory& directory, const Options& options,
   if (member->isNew()) return false;
   if (const Error error = Formats(newestFormat).open(*member)) return error;
 
+#if STAGE >= JOIN_ETCD
+  // The next start applies the log with the stored releases too. No peer is asked.
+  EtcdRules rules(options.peer, cluster, [] { return std::vector<MemberInfo>(); });
+  rules.releases().load(directory, logger);
+  state.askEtcds = [&rules](EtcdFix fix) { return rules.ask(fix); };
+  state.knowsEtcds = [&rules] { return rules.areKnown(); };
+#endif
   ForcedEntries forced(*member, cluster, state);
   if (!forced.leaveOnlySelf(options.name)) {
     return make_error_code(rafthttp::Errc::MemberNotFound);

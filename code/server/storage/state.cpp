@@ -31,6 +31,7 @@ void State::apply(const raftpb::Entry& entry) {
   format_ = std::max(format_, rafthttp::formatOf(entry.data.view()));
 #if STAGE >= JOIN_ETCD
   if (askEtcds) {
+    applyingIndex = entry.index;
     if (application_.applyAmongEtcds(entry, askEtcds)) needsSnapshot = true;
     return;
   }
@@ -79,6 +80,11 @@ std::string_view State::fileIn(std::string_view state) const {
 
 raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
                                          const Member::ApplyConfChange& ofRaft) {
+#if STAGE >= JOIN_ETCD
+  decideLearners();
+  // A replay that knows the release must not reverse this change.
+  if (!cluster_.undecidedLearners().empty()) needsSnapshot = true;
+#endif
   for (raftpb::ConfChangeSingle& single : change.changes) {
     if (!cluster_.allows(single, change.context.view())) {
       single.nodeId = raft::kNone;  // Raft skips it
@@ -87,7 +93,9 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
   raftpb::ConfState members = ofRaft(change);
   cluster_.apply(change);
 #if STAGE >= JOIN_ETCD
-  followLearnerUpdate(change);
+  if (askEtcds && cluster_.omitsLearnerFlag(change)) {
+    followLearnerUpdate(change.changes.front().nodeId);
+  }
 #endif
   return members;
 }
@@ -95,12 +103,20 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
 
 // An older etcd lists a learner as a voter after it has updated the learner's URLs,
 // although Raft keeps the learner. That etcd then rejects the learner's promotion, so a
-// member that listed a learner would end up with other voters.
-void State::followLearnerUpdate(const raftpb::ConfChangeV2& change) {
-  if (!askEtcds || !cluster_.omitsLearnerFlag(change)) return;
+// member that listed a learner would end up with other voters. The default therefore
+// decides nothing: it only holds until the release is known.
+void State::followLearnerUpdate(raft::NodeId id) {
+  cluster_.setUndecided(id, !knowsEtcds());
   if (!askEtcds(EtcdFix::LearnerUpdate).value_or(false)) return;
-  cluster_.clearLearnerFlag(change.changes.front().nodeId);
+  cluster_.clearLearnerFlag(id);
   needsSnapshot = true;
+}
+
+bool State::decideLearners() {
+  const std::set<raft::NodeId> undecided = cluster_.undecidedLearners();
+  if (undecided.empty() || !askEtcds || !knowsEtcds()) return false;
+  for (const raft::NodeId id : undecided) followLearnerUpdate(id);
+  return true;
 }
 #endif
 

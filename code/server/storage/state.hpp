@@ -67,13 +67,23 @@ class State final : public Application {
   /// the first entry.
   AskEtcds askEtcds;
 
+  /// The index of the entry that apply() was last given. Only its thread may use it.
+  raft::Index applyingIndex = 0;
+
+  /// Returns false while askEtcds would return its default. It must not wait.
+  std::function<bool()> knowsEtcds = [] { return true; };
+
+  /// Completes the updates of Cluster::undecidedLearners() if knowsEtcds() has become
+  /// true, and returns whether there were any.
+  bool decideLearners();
+
   /// Becomes true after an entry that must not be replayed. The Driver resets it.
   csp::Atomic<bool> needsSnapshot = false;
 #endif
 
  private:
 #if STAGE >= JOIN_ETCD
-  void followLearnerUpdate(const raftpb::ConfChangeV2& change);
+  void followLearnerUpdate(raft::NodeId id);
 
 #endif
   Cluster& cluster_;

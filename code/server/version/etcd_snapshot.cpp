@@ -80,12 +80,14 @@ std::string storeV2Of(const Cluster& cluster) {
     own["version"] = v2Key("/0/version", toString({cluster.version()}));
   }
   const json root = {{"0", v2Directory("/0", own)}, {"1", v2Directory("/1")}};
-  // etcd skips the last two fields, for which its tree has no place.
-  return json{{"Root", v2Directory("/", root)},
-              {"CurrentVersion", 2},
-              {"raftetcds", cluster.raftetcds()},
-              {"downgradeTarget", toString({cluster.downgradeTarget()})}}
-      .dump();
+  // etcd skips all but the first two fields, because its tree has no place for them.
+  json store = {{"Root", v2Directory("/", root)},
+                {"CurrentVersion", 2},
+                {"raftetcds", cluster.raftetcds()},
+                {"downgradeTarget", toString({cluster.downgradeTarget()})}};
+  const std::set<raft::NodeId> undecided = cluster.undecidedLearners();
+  if (!undecided.empty()) store["undecidedLearners"] = undecided;
+  return store.dump();
 }
 
 // The store's own consistent index is that of its last request. etcd requires that of the

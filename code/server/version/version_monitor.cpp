@@ -5,15 +5,11 @@
 #include <algorithm>
 #include <chrono>
 #include <set>
-#include <tuple>
 #include <utility>
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/client_pool.hpp"
-#if STAGE >= JOIN_ETCD
-#include "server/version/etcd_fixes.hpp"
-#endif
 
 namespace server {
 namespace {
@@ -135,6 +131,9 @@ bool VersionMonitor::askPeerVersions(Survey survey) {
   bool allResponded = true;
   rafthttp::callConcurrently(peers.size(), [&](std::size_t i) {
     const auto reported = askVersionOf(peers[i], options_.peer);
+#if STAGE >= JOIN_ETCD
+    if (reported) etcdRules_.onReport(peers[i], *reported);
+#endif
     const csp::MutexLock lock(versionsLock_);
     allResponded = allResponded && reported;
     if (reported) peerVersions_[peers[i].id] = *reported;
@@ -182,6 +181,9 @@ void VersionMonitor::proposeVersion(rafthttp::Version version, std::uint64_t req
 void VersionMonitor::handle(httplib::Server& peers) {
 #if STAGE >= JOIN_ETCD
   handleDowngrade(peers);
+  peers.Get(kEtcdReleasesPath, [this](const auto&, httplib::Response& response) {
+    response.set_content(etcdRules_.releases().encode(), "application/json");
+  });
 #endif
   peers.Get("/version", [this](const auto&, httplib::Response& response) {
     respondWithVersion(response);
@@ -215,31 +217,6 @@ bool VersionMonitor::restoreLostVersion(std::uint64_t request) {
   const Versions known = versions();
   if (known.nextClusterVersion() && mayBeLost(known)) proposeVersion(*ofPeers, request);
   return true;
-}
-
-// One response suffices, because etcds that differ from each other diverge anyway. The
-// attempts are limited, so that an etcd that is down cannot block the log for long.
-std::optional<bool> VersionMonitor::askEtcds(EtcdFix fix) {
-  constexpr int kMaxAttempts = 3;
-  constexpr std::chrono::milliseconds kRetryInterval{200};
-  for (int attempt = 0;; ++attempt) {
-    bool hasEtcd = false;
-    bool hasUnknownPeer = false;
-    for (const KnownPeer& peer : versions().peers) {
-      hasUnknownPeer = hasUnknownPeer || (!peer.reported && !peer.isRaftetcd);
-      if (!peer.reported || peer.reported->program != PeerProgram::Etcd) continue;
-      if (!hasFix(peer.reported->release, fix)) return true;
-      hasEtcd = true;
-    }
-    if (!hasEtcd && !hasUnknownPeer) return std::nullopt;
-    if (hasEtcd || attempt == kMaxAttempts) return false;
-    if (attempt == 1) {
-      options_.peer.logger(raft::Level::Info,
-                           "an entry waits until the peers report their releases");
-    }
-    if (attempt > 0) std::ignore = csp::after(kRetryInterval).recv();
-    askPeerVersions(Survey::Unsettled);
-  }
 }
 
 // etcd takes only the peer URLs and the learner flag from a ConfChangeUpdateNode. Before

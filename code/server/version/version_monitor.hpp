@@ -21,6 +21,9 @@
 #include "rafthttp/http.hpp"
 #include "server/storage/options.hpp"
 #include "server/version/versions.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/version/etcd_rules.hpp"
+#endif
 
 namespace server {
 
@@ -60,9 +63,11 @@ class VersionMonitor {
   void handle(httplib::Server& peers);
 
 #if STAGE >= JOIN_ETCD
-  /// Returns whether a peer is an etcd without `fix`, or nothing if no peer is an etcd.
-  /// If the peers' programs are unknown, it asks the peers a few times.
-  std::optional<bool> askEtcds(EtcdFix fix);
+  /// Returns the rules of the etcds, which the monitor keeps current.
+  EtcdRules& etcdRules() { return etcdRules_; }
+
+  /// Calls EtcdRules::ask.
+  std::optional<bool> askEtcds(EtcdFix fix) { return etcdRules_.ask(fix); }
 
   /// Returns whether only step() may publish this member's attributes, because an etcd
   /// would misread the membership change that publishes them. It may ask the peers.
@@ -96,6 +101,9 @@ class VersionMonitor {
   mutable csp::AnnotatedMutex versionsLock_;
   std::map<raft::NodeId, PeerVersion> peerVersions_ RAFT_GUARDED_BY(versionsLock_);
   unsigned round_ = 0;  // only step() uses it
+#if STAGE >= JOIN_ETCD
+  EtcdRules etcdRules_{options_.peer, cluster_, [this] { return peersToSurvey(); }};
+#endif
   csp::Thread surveyor_;
 };
 
