@@ -6,6 +6,7 @@ import re
 import signal
 import socket
 import tempfile
+import threading
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
@@ -28,8 +29,10 @@ from book.lab.differential.episodes import (
     FOUNDERS,
     JOIN,
     NEWCOMER,
+    OUTAGE,
     PEER_URL,
     RESTART,
+    STOP,
     Episode,
     Step,
     name_of,
@@ -42,6 +45,8 @@ ADMIN_PASSWORD = "admin-password"
 # These calls get a timeout of half a second. A lock may be taken forever, and a follower of
 # etcd 3.4 repeats some rejected promotions in a busy loop.
 MAY_BLOCK, SHORT_TIMEOUT = ("Lock", "Campaign", "MemberPromote"), 0.5
+# Longer than raftetcd waits for a version, and shorter than the election timeout.
+DELAY_SECONDS = 1.2
 COMMON_FLAGS = (
     "--bcrypt-cost=4",
     f"--election-timeout={states.ELECTION_TIMEOUT_MS}",
@@ -91,6 +96,7 @@ class Cluster:
         self._passwords = {ADMIN: ADMIN_PASSWORD}
         self._ids: dict[int, int] = {}
         self._current: int | None = None  # a member that has applied all earlier steps
+        self._stopped: set[int] = set()  # the members that a fault has stopped
 
     def start(self) -> None:
         for number in reversed(FOUNDERS):  # raftetcd waits for its peers
@@ -114,6 +120,18 @@ class Cluster:
         if step.method in (RESTART, JOIN):
             self._current = None
             return (self._restart if step.method == RESTART else self._join)(step.member)
+        if not step.fault:
+            return self._call(step)
+        for number in self.members:
+            self._catch_up(number)
+        self._current = step.member
+        if step.fault == OUTAGE:
+            return self._call_before_outage(step)
+        if step.fault == STOP and self._has_spare_voter():
+            return self._call_while_stopped(step)
+        return self._call_while_delayed(step)
+
+    def _call(self, step: Step) -> Reply:
         if step.method == "AuthEnable":  # an earlier step may have deleted the role
             self._call_until_answered(step.member, "UserGrantRole", {"name": ADMIN, "role": "root"})
         if step.member != self._current:
@@ -157,8 +175,8 @@ class Cluster:
         return [float(value) for value in re.findall(rf"^{pattern}\S* (\S+)$", text, re.MULTILINE)]
 
     def require_running(self) -> None:
-        for member in self.members.values():
-            if not member.is_up:
+        for number, member in self.members.items():
+            if not member.is_up and number not in self._stopped:
                 raise Exited(member)
 
     def until(self, description: str, attempt: Callable[[], T | None]) -> T:
@@ -253,12 +271,62 @@ class Cluster:
 
     def _restart(self, member: int) -> Reply:
         self._catch_up(member)
-        self.require_running()
-        self.members[member].end(signal.SIGKILL)
-        self.members[member].start()
-        self._connect(member)
-        self._catch_up(member)
+        self._stop([member], signal.SIGKILL)
+        self._resume([member])
         return Reply()
+
+    def _has_spare_voter(self) -> bool:
+        """Returns whether a quorum remains without one member. Absent members may be voters."""
+        listed = self._call_until_answered(0, "MemberList").fields.children(2)
+        return 0 < sum(not each.number(5) for each in listed) < 2 * (len(self.members) - 1)
+
+    def _call_while_delayed(self, step: Step) -> Reply:
+        target = self.members[step.target]
+        target.send(signal.SIGSTOP)
+        timer = threading.Timer(DELAY_SECONDS, target.send, [signal.SIGCONT])
+        timer.start()
+        try:
+            return self._call(step)
+        finally:
+            timer.join()
+
+    def _call_while_stopped(self, step: Step) -> Reply:
+        self._stop([step.target], signal.SIGTERM)
+        reply = self._call(step)
+        self._resume([step.target])
+        return reply
+
+    def _call_before_outage(self, step: Step) -> Reply:
+        reply = self._call(step)
+        for number in self.members:  # if the call makes a member exit, a restart must not hide that
+            self._catch_up(number)
+        order = sorted(self.members, key=lambda number: number != step.target)
+        self._stop(order, signal.SIGKILL)
+        self._resume(order)
+        return reply
+
+    def _stop(self, numbers: list[int], how: signal.Signals) -> None:
+        self.require_running()
+        self._current = None
+        self._stopped.update(numbers)
+        stopping = [self.members[number] for number in numbers]
+        for member in stopping:
+            member.send(how)
+        self.until("the members have stopped", lambda: not any(m.is_up for m in stopping))
+        for member in stopping:
+            member.wait()
+
+    def _resume(self, numbers: list[int]) -> None:
+        for number in numbers:
+            member = self.members[number]
+            member.start()
+            self._stopped.remove(number)
+            self.until(f"{member.name} serves its peers", partial(_get, f"{member.peer}/version"))
+            if self._stopped and number == numbers[0]:
+                time.sleep(DELAY_SECONDS)
+        for number in numbers:
+            self._connect(number)
+            self._catch_up(number)
 
     def _join(self, like: int) -> Reply:
         self._catch_up(like)

@@ -12,7 +12,7 @@ from book.common.refusal import Refusal
 from book.lab.differential import protocol
 from book.lab.differential.protocol import Request
 
-FORMAT = 1
+FORMAT = 2  # format 1 is the same without faults
 # An episode names members by number, because their IDs and ports differ from run to run. The
 # founders are the three initial members. The absent members can be added to the configuration, but
 # never start.
@@ -24,6 +24,11 @@ ADMIN = "admin"
 # Two steps are not calls. The first kills and restarts the step's member. The second adds a
 # learner that runs the same program as the step's member, starts the learner and promotes it.
 RESTART, JOIN = "Restart", "Join"
+# A call can have a fault, which ends before the next step. With STOP, the fault's target is down
+# during the call, and with DELAY its process is suspended. With OUTAGE, all members are killed
+# after the call, and the target replays its log before the others start.
+STOP, DELAY, OUTAGE = "stop", "delay", "outage"
+FAULTS = {STOP: "is stopped", DELAY: "is delayed", OUTAGE: "restarts first after an outage"}
 # The values of the flags that an episode may set on all members.
 FLAGS: dict[str, tuple[int | str, ...]] = {
     "max-txn-ops": (4, 1024),
@@ -43,11 +48,14 @@ class Step:
     user: str
     method: str
     request: Request = field(default_factory=dict)
+    fault: str = ""
+    target: int = RAFTETCD  # of the fault
 
     def __str__(self) -> str:
         """Returns one line of ASCII, in which long runs of one character are abbreviated."""
         text = re.sub(r"(\w)\1{15,}", lambda run: f"<{len(run[0])} {run[1]}>", _json(self.request))
         text = text if len(text) <= 500 else f"{text[:500]}..."
+        text += f" ({name_of(self.target)} {FAULTS[self.fault]})" if self.fault else ""
         return f"{name_of(self.member)}, as {self.user or 'no user'}: {self.method} {text}"
 
 
@@ -84,8 +92,8 @@ def load(file: Path) -> Episode:
     """Reads a file that `save` wrote, or raises a Refusal."""
     try:
         stored = json.loads(file.read_bytes())
-        if stored["format"] != FORMAT:
-            raise ValueError(f"its format is {stored['format']}, not {FORMAT}")
+        if stored["format"] not in (1, FORMAT):
+            raise ValueError(f"its format is {stored['format']}, not 1 or {FORMAT}")
         steps = [Step(**step) for step in stored["steps"]]
         episode = Episode(steps, stored["flags"], stored["leader"])
         _validate(episode)
@@ -101,13 +109,17 @@ def _validate(episode: Episode) -> None:
     for name, value in episode.flags.items():
         if value not in FLAGS[name]:
             raise ValueError(f"--{name} cannot be {value}")
-    for member in (episode.leader, *(step.member for step in episode.steps)):
+    for member in (episode.leader, *(n for step in episode.steps for n in (step.member, step.target))):
         if type(member) is not int or member not in FOUNDERS:
             raise ValueError(f"there is no member {member}")
     for step in episode.steps:
         protocol.encode("Authenticate", {"name": step.user})
         if step.method not in (RESTART, JOIN, *protocol.PATHS):
             raise ValueError(f"there is no method {step.method}")
+        if step.fault not in ("", *FAULTS):
+            raise ValueError(f"there is no fault {step.fault}")
+        if step.fault == STOP and step.target == step.member:
+            raise ValueError("a step cannot stop the member that it calls")
         protocol.encode(step.method, step.request)
         for url in step.request.get("peerURLs", ()):
             if url and url.partition("?")[0] not in map(PEER_URL.format, range(max(ABSENT) + 1)):

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import random
 from collections.abc import Callable, Sequence
+from dataclasses import replace
 from typing import Any, TypeVar
 
 from book.lab.differential import protocol
@@ -16,12 +17,14 @@ from book.lab.differential.episodes import (
     ABSENT,
     ADMIN,
     ETCDS,
+    FAULTS,
     FLAGS,
     FOUNDERS,
     JOIN,
     PEER_URL,
     RAFTETCD,
     RESTART,
+    STOP,
     Episode,
     Step,
 )
@@ -63,11 +66,25 @@ GROUPS: dict[str, dict[str, float]] = {
     "processes": {"MoveLeader": 0.6, RESTART: 0.2, JOIN: 0.2},
 }
 ROOT_METHODS = {method for name in ("alarms", "users", "members") for method in GROUPS[name]}
+# The share of the calls that have a fault. A fault takes seconds, so most faults go to the calls
+# whose effect can depend on the release of the etcds.
+USUAL_FAULT_SHARE = 0.002
+FAULT_SHARES = dict.fromkeys(ROOT_METHODS, 0.015) | {"MemberUpdate": 0.15, RESTART: 0, JOIN: 0}
 
 
 def episode(seed: int, number: int, length: int) -> Episode:
     """Returns the episode `number` of a seed. A shorter episode is a prefix of a longer one."""
-    return Generator(random.Random(f"{seed}/{number}")).episode(length)
+    plain = Generator(random.Random(f"{seed}/{number}")).episode(length)
+    rng = random.Random(f"{seed}/{number}/faults")
+    return replace(plain, steps=[_maybe_with_fault(step, rng) for step in plain.steps])
+
+
+def _maybe_with_fault(step: Step, rng: random.Random) -> Step:
+    if rng.random() >= FAULT_SHARES.get(step.method, USUAL_FAULT_SHARE):
+        return step
+    fault = rng.choice(list(FAULTS))
+    targets = [each for each in FOUNDERS if fault != STOP or each != step.member]
+    return replace(step, fault=fault, target=rng.choice(targets))
 
 
 class Generator:

@@ -124,7 +124,8 @@ def _exemption(cluster: Cluster, step: Step, observed: dict[str, State]) -> str:
     if states.differences({name: observed[name] for name in map(name_of, ETCDS)}):
         return "the etcds differ from each other after a request to an etcd"
     has_warned = WARNING in mixed.log_of(cluster.members[RAFTETCD])
-    if has_warned and GUARD_ERRORS.search(cluster.perform(replace(step, member=RAFTETCD)).error):
+    repeated = replace(step, member=RAFTETCD, fault="")
+    if has_warned and GUARD_ERRORS.search(cluster.perform(repeated).error):
         return "an older etcd accepts a request that raftetcd rejects"
     return ""
 

@@ -24,6 +24,7 @@ class Shrinker:
     def shrink(self, rejected: Collection[int] = ()) -> Episode:
         """Returns the smallest failing episode found. `rejected` has the indexes of the steps that
         probably had no effect."""
+        self._try(replace(self._best, steps=[replace(s, fault="") for s in self._best.steps]))
         self._try_without(rejected)
         self._try(replace(self._best, flags={}))
         self._drop_methods()

@@ -86,6 +86,22 @@ def test_every_episode_can_be_saved_and_loaded(tmp_path):
         assert episodes.load(tmp_path / "episode.json") == episode
 
 
+def test_an_episode_of_25c5b3bd_is_loaded_without_faults(tmp_path):
+    file = tmp_path / "episode.json"
+    file.write_text(
+        '{"format": 1, "steps": [{"member": 1, "user": "ann", "method": "Put", "request":'
+        ' {"key": "a"}}, {"member": 2, "user": "", "method": "Restart", "request": {}}], '
+        '"flags": {}, "leader": 0}'
+    )
+    steps = [Step(1, "ann", "Put", {"key": "a"}), Step(2, "", RESTART)]
+    assert episodes.load(file) == Episode(steps)
+
+
+def test_every_member_is_the_target_of_every_fault():
+    drawn = {(step.fault, step.target) for step in STEPS if step.fault}
+    assert drawn == {(fault, member) for fault in episodes.FAULTS for member in FOUNDERS}
+
+
 def test_a_step_is_printed_as_one_short_line_of_ascii():
     step = Step(1, "ann", "Put", {"key": "a\n\udce9", "value": "x" * 5000})
     assert str(step) == r'etcd1, as ann: Put {"key": "a\n\udce9", "value": "<5000 x>"}'
@@ -100,7 +116,10 @@ def test_a_step_is_printed_as_one_short_line_of_ascii():
         (Episode([Step(0, "", "Put", {"key": 1.5})]), "float"),
         (Episode([], {"data-dir": "/"}), "name 'data-dir'"),
         (Episode([Step(0, "", "MemberAdd", {"peerURLs": ["http://a.invalid:1"]})]), "peer URL"),
-        ('{"format": 2}', "its format is 2"),
+        (Episode([Step(0, "", "Put", fault="fire")]), "no fault fire"),
+        (Episode([Step(0, "", "Put", fault="stop", target=7)]), "no member 7"),
+        (Episode([Step(0, "", "Put", fault="stop", target=0)]), "cannot stop"),
+        ('{"format": 3}', "its format is 3"),
         ("[", "Expecting value"),
     ],
 )
