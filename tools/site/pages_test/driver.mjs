@@ -45,6 +45,14 @@ export async function launch({ optimises = false } = {}) {
   return browser;
 }
 
+/** Resizes the window, and waits for the frame after the page's resize observers have run. */
+export async function resize(page, width, height) {
+  await page.setViewportSize({ width, height });
+  await page.waitForFunction((wanted) => innerWidth === wanted, width);
+  for (let frame = 0; frame < 2; frame += 1)
+    await page.evaluate(() => new Promise(requestAnimationFrame));
+}
+
 /**
  * {browser, check, end}. Only checks whose name contains one of `wanted` are run, if it has any;
  * end() prints `N passed, N failed`, and exits with 1 when something failed.

@@ -2,9 +2,7 @@
 const PAGE = "index.html";
 const LEADER = ".cluster-card.s-leader";
 
-// Timeouts in milliseconds. They are generous, because other checks may be compiling at the same
-// time.
-const MOVE_MS = 6000;
+// The timeout is generous, because other checks may be compiling at the same time.
 const ELECTION_MS = 40000;
 
 /** Changes whenever the picture moves. */
@@ -29,11 +27,12 @@ async function killed({ open, sideways }, [width, height]) {
   const pitch = await page.locator(".pitch").innerText();
   for (const word of ["book", "etcd", "C++", "raftetcd"])
     if (!pitch.includes(word)) complaints.push(`the first screen lacks the word ${word}`);
-  const began = Date.now();
-  const first = await picture(page);
-  while ((await picture(page)) === first && Date.now() - began < MOVE_MS)
-    await page.waitForTimeout(20);
-  const movement = Date.now() - began;
+  await page
+    .waitForFunction(
+      (first) => document.querySelector("front-stage").innerHTML !== first,
+      await picture(page),
+    )
+    .catch(() => complaints.push("nothing moves"));
   const old = await page.locator(LEADER).getAttribute("data-node");
   await page.locator(`${LEADER} [data-does=power]`).click();
   await page
@@ -46,9 +45,7 @@ async function killed({ open, sideways }, [width, height]) {
     ...(await outside(page)).map((words) => `${words} is outside`),
   ];
   await close();
-  return [...complaints, movement < MOVE_MS ? "" : "nothing moves", ...out]
-    .filter(Boolean)
-    .join("; ");
+  return [...complaints, ...out].filter(Boolean).join("; ");
 }
 
 // Presses Tab until the button has the focus, and then presses Enter twice.

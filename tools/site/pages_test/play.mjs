@@ -12,6 +12,7 @@ import {
 import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { extname, join } from "node:path";
+import { resize } from "./driver.mjs";
 import { hasProduct } from "./manifest.mjs";
 import { moves } from "./still.mjs";
 
@@ -300,8 +301,7 @@ export async function checkPlayer({ check, open, axe, sideways, browser, root })
       await scene.locator(".play-node").first().click();
       await act(scene, "stabilize");
       const why = await axe(opened.page, "raft-scene");
-      await opened.page.setViewportSize({ width: 390, height: 844 });
-      await opened.page.waitForTimeout(200);
+      await resize(opened.page, 390, 844);
       const narrow = (await sideways(opened.page)) || (await axe(opened.page, "raft-scene"));
       await opened.close();
       return [...opened.complaints, why, narrow && `at 390 px: ${narrow}`]

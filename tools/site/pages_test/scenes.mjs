@@ -3,6 +3,7 @@
 
 import { checkBefore } from "./before.mjs";
 import { checkBroken } from "./broken.mjs";
+import { resize } from "./driver.mjs";
 import { hasProduct } from "./manifest.mjs";
 import { checkPlayground } from "./playground.mjs";
 import { moves } from "./still.mjs";
@@ -130,8 +131,7 @@ async function checkRecordings({ check, open, axe, sideways, browser, root }) {
       const scene = await awake(opened);
       const why = await byKeyboard(opened, scene);
       const wide = await axe(opened.page, "raft-scene");
-      await opened.page.setViewportSize({ width: 390, height: 844 });
-      await opened.page.waitForTimeout(200);
+      await resize(opened.page, 390, 844);
       const rows = await scene.locator("svg:visible .ev:visible").count();
       const narrow = (await sideways(opened.page)) || (await axe(opened.page, "raft-scene"));
       await opened.close();
