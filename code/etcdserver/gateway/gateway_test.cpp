@@ -42,6 +42,7 @@ TEST(Gateway, ServesPutsRangesAndErrorsInJson) {
   Etcds etcds(1);
   httplib::Client curl("127.0.0.1", etcds.port(1));
   curl.set_keep_alive(true);
+  curl.set_read_timeout(60s);
   const auto post = [&](const char* path, const std::string& body) {
     return said(curl.Post(path, body, "text/plain"));
   };

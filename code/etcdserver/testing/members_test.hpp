@@ -94,8 +94,12 @@ class Etcds {
         .clientUrls = clientUrlsOf(id),
         .heartbeatInterval = heartbeatInterval_,
         .electionTimeout = patience_,
-        .limits = limits,
-        .hasElectionTimer = founders_.size() == 1};  // a sole voter has no rival
+        .limits = limits};
+#if STAGE >= LEASE
+    options.hasElectionTimer = false;  // a sole voter campaigns at once
+#else
+    options.hasElectionTimer = founders_.size() == 1;  // a sole voter has no rival
+#endif
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
     options.peer.logger = logger;
     its.server = *server::Server::start(disk, options, its.backend);

@@ -111,7 +111,8 @@ class SoloMember {
                               .clientUrls = {"http://client1"},
                               .heartbeatInterval = 2ms,
                               .electionTimeout = solo.electionTimeout,
-                              .limits = flags.limits};
+                              .limits = flags.limits,
+                              .hasElectionTimer = false};
     options.peer.logger = solo.logger;
     options.limits.segmentSize = 65'536;
     if (solo.urlsOfVoter9.empty()) {
