@@ -84,7 +84,7 @@ def sphinx(
     env["BOOK_COURSE"] = str(course.resolve()) if course else ""
     env[TEXT_ONLY] = "yes" if text_only else ""
     return process.run(
-        [*command, str(root), str(out)], cwd=root, env=env, on_line=on_line, timeout=1200
+        [*command, str(root), str(out)], cwd=root, env=env, on_line=on_line, timeout=3600
     )
 
 
@@ -208,6 +208,8 @@ def _build_pages(
             background=background,
         )
         warnings = [t for t in done.output.splitlines() if "WARNING" in t or "ERROR" in t]
+        if done.timed_out:
+            raise Refusal("Sphinx did not finish in time", "retry when the machine is less busy")
         if not done.ok:
             details = "\n".join(warnings[:20]) or done.tail(20)
             raise Refusal(f"the pages were not built:\n{details}", "fix the errors above")
