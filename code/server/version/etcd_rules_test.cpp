@@ -176,7 +176,11 @@ TEST_F(BesideAnEtcd, AForcedClusterAppliesItsLogByTheStoredRelease) {
   runOnceBeside("3.5.21");
   start();
   commit(3, update());
-  commit(3, {.type = ConfChangeType::ConfChangeAddLearnerNode, .nodeId = 5});
+  raftpb::Message m =
+      appendOf(3, {.type = ConfChangeType::ConfChangeAddLearnerNode, .nodeId = 5});
+  --m.commit;  // applying the change would cause a snapshot
+  receive(m);
+  ASSERT_TRUE(eventually([&] { return server_->log().lastIndex() == last_; }));
   stop();
   ASSERT_TRUE(forceNewCluster(disk_, options_, 0));
   EXPECT_TRUE(hasLogged("removing member 5"));
