@@ -109,7 +109,7 @@ def _validate(episode: Episode) -> None:
     for name, value in episode.flags.items():
         if value not in FLAGS[name]:
             raise ValueError(f"--{name} cannot be {value}")
-    for member in (episode.leader, *(n for step in episode.steps for n in (step.member, step.target))):
+    for member in (episode.leader, *(n for s in episode.steps for n in (s.member, s.target))):
         if type(member) is not int or member not in FOUNDERS:
             raise ValueError(f"there is no member {member}")
     for step in episode.steps:
