@@ -110,6 +110,41 @@ TEST_F(LoneFounder, WithJoinsAWipedFounderOpensOnlyAfterItHasBeenAddedAgain) {
   EXPECT_EQ(journal(0).text(), "old");
 }
 
+TEST_F(LoneFounder, LogWithoutAnIdentityCannotJoinTheFormerCluster) {
+  ASSERT_NO_FATAL_FAILURE(growAndWipe());
+  found(1);
+  ASSERT_EQ(replica(0).submit("new").error, "");
+  close(0);
+  ASSERT_TRUE(std::filesystem::remove(file("identity")));
+  ASSERT_EQ(open(1), "");
+  Options joining = options(0);
+  joining.joins = true;
+  joining.peers = {url(1)};
+  ASSERT_THAT(open(0, joining), HasSubstr("has the log of another cluster"));
+
+  found(1);
+  EXPECT_EQ(journal(0).text(), "new");
+  close(0);
+  ASSERT_TRUE(std::filesystem::remove(file("identity")));
+  std::ofstream(file("raftembed.cluster-id")) << "damage";
+  EXPECT_THAT(open(0, joining), HasSubstr("raftembed.cluster-id is damaged"));
+}
+
+TEST_F(LoneFounder, IdOfAStartThatLeftNoLogIsReplacedInAnotherCluster) {
+  replaceDirectory({{"raftembed.owner", ""}, {"raftembed.cluster-id", "123"}});
+  found(2);
+  const std::string id = servedId();
+  close(0);
+  ASSERT_TRUE(std::filesystem::remove(file("identity")));
+  Options other = options(0);
+  other.peers = {url(0), url(2)};
+  ASSERT_THAT(open(0, other), HasSubstr("has the log of another cluster"));
+  Options joining = options(0);
+  joining.joins = true;
+  ASSERT_EQ(open(0, joining), "");
+  EXPECT_EQ(servedId(), id);
+}
+
 TEST_F(LoneFounder, TheIdLastsExactlyAsLongAsTheLog) {
   found(1);
   const std::string first = servedId();

@@ -91,6 +91,7 @@ class Startup {
   std::vector<MemberInfo> listed_;   // Options::peers, with the IDs of founders
   std::optional<Identity> founder_;  // this replica's identity if it is a founder
   Identity identity_;
+  std::optional<std::uint64_t> logClusterId_;  // from kClusterIdFile
   bool hasLog_ = false;
   const std::shared_ptr<csp::Atomic<bool>> isWaitingAsNew_ =
       std::make_shared<csp::Atomic<bool>>(false);
@@ -161,20 +162,19 @@ std::string Startup::checkOwner() {
 // With a computed ID, a founder that has lost its directory would accept the entries of
 // its former cluster on top of its new log.
 std::string Startup::chooseClusterId() {
-  if (!isLoneFounder()) return {};
   if (!hasLog_) {
-    founder_->clusterId = randomId();
+    if (isLoneFounder()) founder_->clusterId = randomId();
     return {};
   }
   const auto file = running_.directory->open(kClusterIdFile);
   if (file.error() == std::errc::no_such_file_or_directory) return {};
   const auto digits = file ? (*file)->read(0, kMaxOwnerBytes) : file.error();
   if (!digits) return describeFailure(options_, digits.error());
-  const auto id = rafthttp::idFromString(*digits);
-  if (id) founder_->clusterId = *id;
-  if (id || server::loadIdentity(*running_.directory)) return {};
+  logClusterId_ = rafthttp::idFromString(*digits);
+  if (logClusterId_ && isLoneFounder()) founder_->clusterId = *logClusterId_;
+  if (logClusterId_ || server::loadIdentity(*running_.directory)) return {};
   return text(options_.directory, "/", kClusterIdFile,
-              " is damaged; put the file back, or set Options::joins to ask the peers");
+              " is damaged; put the file back, or ", kReplace);
 }
 
 // Until the server runs, peers get status 503. While this replica waits with an empty
@@ -198,8 +198,16 @@ std::string Startup::listen(std::unique_ptr<httplib::Server> http) {
   }
   const std::string& url = options_.listenUrl.empty() ? options_.url : options_.listenUrl;
   rafthttp::ignoreTheRest(*http);
-  running_.listener.reset();
+  // A listener's destructor waits for its connections. The port must not stay closed for
+  // that long, because founders would conclude that this replica is down.
+  csp::Thread closing;
+  if (running_.listener) {
+    const auto isClosed = running_.listener->ended();
+    closing = csp::Thread([this] { running_.listener.reset(); });
+    std::ignore = isClosed.recv();
+  }
   auto listener = rafthttp::Listener::open(url, std::move(http));
+  if (closing.joinable()) closing.join();
   if (!listener) {
     return text("cannot listen on ", url, ": ", listener.error().message(),
                 listener.error() == std::errc::address_in_use
@@ -248,6 +256,11 @@ std::optional<std::string> Startup::askPeersOnce() {
   }
   if (!founder_ && !told) return std::nullopt;
   identity_ = founder_ ? *founder_ : *told;
+  if (logClusterId_ && *logClusterId_ != identity_.clusterId) {
+    return text(options_.directory,
+                " has the log of another cluster; use its original options, or ",
+                kReplace);
+  }
   if (hasLog_) return "";  // the first start ended before it had saved the identity
   const auto hasRun = server::isMemberBootstrapped(listed_, identity_, peer_);
   if (!hasRun) return std::nullopt;
@@ -259,7 +272,7 @@ std::optional<std::string> Startup::askPeersOnce() {
 Error Startup::claimDirectory() {
   fs::Directory& directory = *running_.directory;
   const Error error = fs::replaceFile(directory, kOwnerFile, ownerLine());
-  if (error || !isLoneFounder()) return error;
+  if (error) return error;
   return fs::replaceFile(directory, kClusterIdFile, raft::hex(identity_.clusterId));
 }
 

@@ -8,8 +8,9 @@
 // the identity after it. An identity without a log therefore means that the log is lost.
 //
 // A lone founder cannot know whether it has run before, so each log that it creates gets
-// a random cluster ID. It writes the ID to `raftembed.cluster-id`, in hexadecimal, after
-// the owner file and before the log. A log without that file has a computed ID.
+// a random cluster ID. Every replica writes its cluster ID to `raftembed.cluster-id`, in
+// hexadecimal, after the owner file and before the log, so that a log without an identity
+// cannot enter another cluster. The logs of release 25c5b3bd lack that file.
 //
 // raftdaemon/bootstrap.hpp makes the same decisions for the book's programs, from flags.
 // Tested by raftembed/startup_test.cpp and raftembed/histories_test.cpp.

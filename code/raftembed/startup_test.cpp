@@ -2,6 +2,7 @@
 #include "raftembed/startup.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/socket.h>
 
 #include <filesystem>
 #include <fstream>
@@ -50,6 +51,24 @@ TEST_F(Replicas, EachBadOptionIsNamedInOneLineBeforeAnythingIsCreated) {
                 testing::MatchesRegex("Options::" + field + "[^\n]+; [^\n]+"));
   }
   EXPECT_TRUE(std::filesystem::is_empty(folder_.path()));
+}
+
+TEST_F(Replicas, SlowRequestDuringTheStartDoesNotKeepThePortClosed) {
+  founders_ = 2;
+  auto first = std::async(std::launch::async, [this] { return open(0); });
+  const auto slow = rafthttp::newClient(url(0), {});
+  slow->set_keep_alive(true);
+  ASSERT_TRUE(eventually([&] { return static_cast<bool>(slow->Get("/members")); }));
+  const auto sendByte = [&] { return ::send(slow->socket(), "G", 1, MSG_NOSIGNAL); };
+  ASSERT_EQ(sendByte(), 1);
+  EXPECT_EQ(open(1), "");
+  EXPECT_TRUE(eventually([&] {
+    sendByte();
+    const auto response = rafthttp::newClient(url(0), {})->Get("/members");
+    return response && response->status == 200;
+  }));
+  slow->stop();
+  EXPECT_EQ(first.get(), "");
 }
 
 TEST_F(Replicas, TheDirectoryAndThePortAreInUseUntilTheReplicaIsDestroyed) {
