@@ -3,11 +3,14 @@
 #include "server/membership/identity.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <set>
 #include <sstream>
+#include <tuple>
 #include <utility>
 
 #include "base/text.hpp"
+#include "csp/timer.hpp"
 #include "fs/replace.hpp"
 #include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"
@@ -21,6 +24,7 @@ namespace {
 constexpr const char* kFile = "identity";
 
 constexpr raft::Term kFirstTerm = 1;
+constexpr std::chrono::seconds kPortReopenWait{1};
 
 // One peer's response to `/members`.
 struct Answer {
@@ -57,6 +61,15 @@ std::vector<Answer> ask(const std::vector<MemberInfo>& members,
 bool isAsNew(const Answer& answer) {
   const auto term = rafthttp::idFromString(answer.term);
   return term && *term <= kFirstTerm;
+}
+
+// A peer that has loaded its log closes its port for a moment, to replace the listener.
+// Before a new majority starts without a peer, two requests must miss that peer, and they
+// must not both fall into that moment.
+void pauseForMissingPeers(const std::vector<Answer>& answers, std::size_t peers) {
+  const auto asNew = static_cast<std::size_t>(std::ranges::count_if(answers, isAsNew));
+  if (asNew == peers || asNew + 1 <= (peers + 1) / 2) return;
+  std::ignore = csp::after(kPortReopenWait).recv();
 }
 
 std::vector<MemberInfo> otherVoters(std::vector<MemberInfo> members, raft::NodeId self) {
@@ -178,12 +191,14 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
   };
   auto others = otherVoters(members, identity.id);
   bool hasStartingPeer = false;
-  for (const Answer& answer : ask(others, config)) {
+  const std::vector<Answer> firstAnswers = ask(others, config);
+  for (const Answer& answer : firstAnswers) {
     if (std::ranges::any_of(answer.members, hasBegun)) return true;
     if (answer.isStarting) hasStartingPeer = true;
     if (answer.clusterId != identity.clusterId) continue;
     others = otherVoters(answer.members, identity.id);  // flags may be out of date
   }
+  if (!hasStartingPeer) pauseForMissingPeers(firstAnswers, others.size());
   std::size_t answered = 0;
   std::size_t asNew = 1;  // this member
   for (const Answer& answer : ask(others, config)) {

@@ -3,6 +3,7 @@
 
 #include <array>
 #include <chrono>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -70,6 +71,23 @@ TEST_F(PeerQueries, ANewMajorityWaitsForAPeerThatIsStillStarting) {
   EXPECT_EQ(hasRun(all), "no");
   peers_[1].set("/members", {503, "the proxy has no backend"});
   EXPECT_EQ(hasRun(all), "no");
+}
+
+TEST_F(PeerQueries, ANewMajorityDoesNotOverlookAPeerThatReopensItsPort) {
+  MemberInfo published = self_;
+  published.clientUrls = self_.peerUrls;
+  std::once_flag firstRequest;
+  csp::TimePoint reopensAt;
+  const auto respond = [&](const httplib::Request&, httplib::Response& out) {
+    const csp::TimePoint now = csp::Clock::now();
+    std::call_once(firstRequest, [&] { reopensAt = now + std::chrono::seconds(1); });
+    out.status = now < reopensAt ? 502 : 200;  // as seen through a proxy
+    out.set_header("X-Etcd-Cluster-ID", "7");
+    out.set_content(toJson(Members{published}), "application/json");
+  };
+  const FakePeer survivor("3.7.0", [&](auto& routes) { routes.Get(".*", respond); });
+  peers_[0].set("/members", {503, "", {{kTermHeader, "0"}}});
+  EXPECT_EQ(hasRun({self_, member(0), {.id = 2, .peerUrls = {survivor.url()}}}), "yes");
 }
 
 TEST_F(PeerQueries, LearnersAndMembersWithoutUrlsAreNotPartOfThatMajority) {
