@@ -131,9 +131,6 @@ bool Server::isOurs(const Member& member) const {
 }
 
 void Server::begin() {
-#if STAGE >= JOIN_ETCD
-  versionMonitor_.etcdRules().releases().load(*disk_, options_.peer.logger);
-#endif
 #if STAGE >= DATABASE_FILE
   if (options_.limits.streamsFiles) {
     states_.emplace(*disk_, member_->config().storage, options_.peer.logger);
@@ -311,22 +308,6 @@ Error Server::changeMembers(const csp::Context& ctx, ConfChangeType type,
   return {};
 }
 
-#if STAGE >= JOIN_ETCD
-// The members could disagree about the promotion of an undecided learner. A learner that
-// is listed as a voter would let the Cluster remove the last of Raft's voters.
-Error Server::checkUpdatedLearners(ConfChangeType type, raft::NodeId id) const {
-  const bool isUndecided = cluster_.undecidedLearners().contains(id);
-  if (type == ConfChangeType::ConfChangeAddNode && isUndecided) {
-    return ChangeRejection::UndecidedLearner;
-  }
-  if (type == ConfChangeType::ConfChangeRemoveNode &&
-      node_->status().config.voters.ids() == std::vector{id}) {
-    return ChangeRejection::LastVoter;
-  }
-  return {};
-}
-
-#endif
 bool Server::allows(ConfChangeType type, const MemberInfo& member) const {
   return cluster_.allows({.type = type, .nodeId = member.id},
                          cluster_.contextOf(type, member));
@@ -372,11 +353,6 @@ Error Server::process(const csp::Context& ctx, raftpb::Message m) {
     return base::Errc::Stopped;
   }
   if (!admission.isAccepted) return {};
-#if STAGE >= JOIN_ETCD
-  if (options_.limits.isEtcdMember && !versionMonitor_.etcdRules().prepareFor(m)) {
-    return {};
-  }
-#endif
   events_.received(m);
   return transfer_.step(ctx, std::move(m));
 }

@@ -31,9 +31,21 @@ void wakeThrough(const csp::Channel<csp::Unit>& channel) {
   select(csp::send(channel, csp::Unit(), [] {}), csp::otherwise([] {}));
 }
 
+Error passToDriver(Driver& driver, const raft::ReadyPtr& rd) {
+#if STAGE >= PERFORMANCE
+  return driver.process(*withMergedAppends(rd));
+#else
+  return driver.process(*rd);
+#endif
+}
+
 }  // namespace
 
 Driver::Hooks Server::driverHooks() {
+#if STAGE >= JOIN_ETCD
+  // The Driver is about to open, and replays the log with the stored releases.
+  versionMonitor_.etcdRules().releases().load(*disk_, options_.peer.logger);
+#endif
   return {.send =
               [this](const raftpb::Message& m) {
                 events_.sent(m);
@@ -55,8 +67,14 @@ Driver::Hooks Server::driverHooks() {
 LeadershipTransfer::Hooks Server::transferHooks() {
   return {
       .status = [this] { return node_->status(); },
-      .step = [this](const csp::Context& ctx,
-                     raftpb::Message m) { return node_->step(ctx, std::move(m)); },
+      .step =
+          [this](const csp::Context& ctx, raftpb::Message m) {
+#if STAGE >= JOIN_ETCD
+            EtcdRules& rules = versionMonitor_.etcdRules();
+            if (options_.limits.isEtcdMember && !rules.prepareFor(m)) return Error();
+#endif
+            return node_->step(ctx, std::move(m));
+          },
       .transferLeadership =
           [this](const csp::Context& ctx, raft::NodeId id) {
             return node_->transferLeadership(ctx, id);
@@ -103,15 +121,7 @@ void Server::run() {
   };
   const auto process = [&](const raft::ReadyPtr& rd) {
     recordRole(*rd);
-#if STAGE >= JOIN_ETCD
-    saveEtcdReleases();  // before the entries that depend on them
-    versionMonitor_.etcdRules().noteRemovals(rd->committedEntries);
-#endif
-#if STAGE >= PERFORMANCE
-    if (const Error error = driver_->process(*withMergedAppends(rd))) return endOn(error);
-#else
-    if (const Error error = driver_->process(*rd)) return endOn(error);
-#endif
+    if (const Error error = passToDriver(*driver_, rd)) return endOn(error);
     node_->advance();
     if (member_->isRemoved() && !leave) leave = csp::after(kFarewell);
   };
@@ -124,16 +134,25 @@ void Server::run() {
     readRetry_ = {};
     driver_->retryReads();
   };
-  while (isRunning) {
-    select(recv(node_->ready(), process), recv(readers_, read), recv(readRetry_, retry),
+  const auto handleEvent = [&](const auto& onReady) {
+    select(recv(node_->ready(), onReady), recv(readers_, read), recv(readRetry_, retry),
            recv(driverWork_, [&] { endOn(driver_->maintain()); }),
            recv(lost_, [&](const std::string& evidence) { endOn(recordLoss(evidence)); }),
            recv(leave, [&] { endOn(rafthttp::Errc::MemberRemoved); }),
            recv(until_.context.done(), [&] { isRunning = false; }));
+  };
 #if STAGE >= JOIN_ETCD
+  while (isRunning) {
+    handleEvent([&](const raft::ReadyPtr& rd) {
+      saveEtcdReleases();  // before the entries that depend on them
+      versionMonitor_.etcdRules().noteRemovals(rd->committedEntries);
+      process(rd);
+    });
     saveEtcdReleases();
-#endif
   }
+#else
+  while (isRunning) handleEvent(process);
+#endif
   driver_->stop();
 }
 

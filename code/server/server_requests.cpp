@@ -6,6 +6,9 @@
 
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#if STAGE >= JOIN_ETCD
+#include "server/membership/rejection.hpp"
+#endif
 #include "server/server.hpp"
 
 namespace server {
@@ -100,6 +103,22 @@ Error Server::moveLeader(const csp::Context& ctx, raft::NodeId transferee) {
                 csp::recv(done(), [&] { error = base::Errc::Stopped; }));
   }
   return error;
+}
+
+#endif
+#if STAGE >= JOIN_ETCD
+// The members could disagree about the promotion of an undecided learner. A learner that
+// is listed as a voter would let the Cluster remove the last of Raft's voters.
+Error Server::checkUpdatedLearners(raftpb::ConfChangeType type, raft::NodeId id) const {
+  const bool isUndecided = cluster_.undecidedLearners().contains(id);
+  if (type == raftpb::ConfChangeType::ConfChangeAddNode && isUndecided) {
+    return ChangeRejection::UndecidedLearner;
+  }
+  if (type == raftpb::ConfChangeType::ConfChangeRemoveNode &&
+      node_->status().config.voters.ids() == std::vector{id}) {
+    return ChangeRejection::LastVoter;
+  }
+  return {};
 }
 
 #endif

@@ -95,11 +95,7 @@ class Etcds {
         .heartbeatInterval = heartbeatInterval_,
         .electionTimeout = patience_,
         .limits = limits};
-#if STAGE >= LEASE
-    options.hasElectionTimer = false;  // a sole voter campaigns at once
-#else
-    options.hasElectionTimer = founders_.size() == 1;  // a sole voter has no rival
-#endif
+    options.hasElectionTimer = needsElectionTimer();
     fs::Directory& disk = real_.contains(id) ? *real_[id] : disks_[id];
     options.peer.logger = logger;
     its.server = *server::Server::start(disk, options, its.backend);
@@ -183,6 +179,14 @@ class Etcds {
   raft::Logger logger;  // receives the lines of the members that start later
 
  private:
+  bool needsElectionTimer() const {
+#if STAGE >= LEASE
+    return false;  // a sole voter campaigns at once
+#else
+    return founders_.size() == 1;  // a sole voter has no rival
+#endif
+  }
+
   static std::vector<std::string> clientUrlsOf(NodeId id) {
     return {base::text("http://client", id)};
   }

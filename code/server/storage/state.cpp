@@ -21,6 +21,19 @@ std::string_view afterMembers(std::string_view state) {
   return state.substr(kLength + *size);
 }
 
+// Cancels the parts of `change` that `cluster` rejects, and applies the rest.
+raftpb::ConfState applyAllowed(Cluster& cluster, raftpb::ConfChangeV2& change,
+                               const Member::ApplyConfChange& ofRaft) {
+  for (raftpb::ConfChangeSingle& single : change.changes) {
+    if (!cluster.allows(single, change.context.view())) {
+      single.nodeId = raft::kNone;  // Raft skips it
+    }
+  }
+  raftpb::ConfState members = ofRaft(change);
+  cluster.apply(change);
+  return members;
+}
+
 }  // namespace
 
 unsigned formatOfState(std::string_view state) {
@@ -84,20 +97,14 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
   decideLearners();
   // A replay that knows the release must not reverse this change.
   if (!cluster_.undecidedLearners().empty()) needsSnapshot = true;
-#endif
-  for (raftpb::ConfChangeSingle& single : change.changes) {
-    if (!cluster_.allows(single, change.context.view())) {
-      single.nodeId = raft::kNone;  // Raft skips it
-    }
-  }
-  raftpb::ConfState members = ofRaft(change);
-  cluster_.apply(change);
-#if STAGE >= JOIN_ETCD
+  raftpb::ConfState members = applyAllowed(cluster_, change, ofRaft);
   if (askEtcds && cluster_.omitsLearnerFlag(change)) {
     followLearnerUpdate(change.changes.front().nodeId);
   }
-#endif
   return members;
+#else
+  return applyAllowed(cluster_, change, ofRaft);
+#endif
 }
 #if STAGE >= JOIN_ETCD
 

@@ -13,7 +13,7 @@ from weave.story import PROOFS
 TOP_LEVEL = "."
 # A production file may include only its own folder and the folders before it.
 ORDER = {
-    "server": "membership storage recovery version driver metrics . oracle examples testing",
+    "server": "membership storage version recovery driver metrics . oracle examples testing",
     "etcdserver": "encoding tokens rpc access peers services gateway monitoring restore convert . "
     "testing",
 }
