@@ -670,6 +670,17 @@ def _of_pages() -> list[Check]:
             needs=("book", "compiler"),
         ),
         _deep(
+            "commands",
+            "every command and mode of ./book runs as a process, or its programs compile",
+            python_tests.commands,
+            (*BOOK, "locale", "book"),
+            depth=Depth.DEEP,
+            needs=(LAST_BUILD,),
+            after=("complete-site", "traces"),  # which write folders that the commands use
+            tools="commands",
+            has_tests=True,
+        ),
+        _deep(
             "chinese",
             "the Chinese pages build, and their links, search and scenes work in Chromium",
             chinese.check,

@@ -15,6 +15,7 @@ RAFTKV = TOOLS / "book" / "tests" / "lab" / "cluster" / "raftkv"  # part of the 
 KUBEADM = TOOLS / "book" / "tests" / "lab" / "kubernetes" / "kubeadm"  # the check `kubeadm`
 RAFTCHECK = TOOLS / "book" / "tests" / "raftcheck"  # has checks of its own
 PROJECT_CLASS = TOOLS / "book" / "tests" / "project" / "design"  # the check `project-class`
+COMMANDS = TOOLS / "book" / "tests" / "commands"
 
 
 def _pytest(
@@ -32,6 +33,7 @@ def _pytest(
             "-m",
             "pytest",
             "-q",
+            "-ra",
             "--color=no",
             "-p",
             "no:cacheprovider",
@@ -40,7 +42,7 @@ def _pytest(
             *existing,
         ],
         cwd=ROOT,
-        timeout=1800,
+        timeout=3600,
         env={"PYTHONDONTWRITEBYTECODE": "1", **(env or {})},
     )
     return of_junit(report, done)
@@ -51,11 +53,16 @@ def weave_tests(_: Context) -> Outcome:
 
 
 def command_tests(context: Context) -> Outcome:
-    others = (GRADING, RAFTKV, KUBEADM, RAFTCHECK, PROJECT_CLASS)
+    others = (GRADING, RAFTKV, KUBEADM, RAFTCHECK, PROJECT_CLASS, COMMANDS)
     env = {"PYTEST_ADDOPTS": "-m 'not slow'"} if context.brief else {}
     outcome = _pytest("command-tests", TOOLS / "book" / "tests", without=others, env=env)
     outcome.brief = context.brief
     return outcome
+
+
+def commands(_: Context) -> Outcome:
+    """Starts `./book` for every row of tools/book/tests/commands/table.py."""
+    return _pytest("commands", COMMANDS)
 
 
 def raftcheck_tests(

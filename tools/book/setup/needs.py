@@ -161,6 +161,7 @@ ETCDCTL = (
         command="etcdctl",
     ),
 )
+GDB = (_need("gdb", "the debugger of `./book check`", "the check `commands` fails", command="gdb"),)
 OPENSSL = (
     _need(
         "openssl",
@@ -641,6 +642,8 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "tool-tests": TOOLS + CURL + PAPER + DATES,
     "grading": TOOLS + DATES,
     "project-grading": TOOLS + DATES + PROJECT_LANGUAGES,
+    # Installed in advance, because an upgraded C library would break the builds of other checks.
+    "commands": TOOLS + DATES + CROSS + CURL + ETCDCTL + GDB + PAPER + PEER + JAVA + MAVEN,
     "arm64": STAGES + SYMBOLS + PAGES + NODE + FAST_COMPILE + CROSS + EMULATOR,
     "traces": STAGES + FAST_COMPILE + JAVA + MAVEN,
     "mutants": STAGES + FAST_COMPILE + SANDBOX + VENV,
