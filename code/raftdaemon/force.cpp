@@ -28,7 +28,8 @@ base::Result<bool> forceOrExit(const Flags& flags, fs::Directory& directory,
   if (hasData) return hasData;
   if (hasData.error() == rafthttp::Errc::MemberNotFound) {
     fail(base::text("cannot force a new cluster: the log in ", flags.dataDir,
-                    " has removed this member, or has not added it yet"),
+                    " has removed this member, or has not added it yet, or an etcd has "
+                    "updated it as a learner"),
          "use another member's directory, or run `snapshot restore` on this one");
   }
   const auto found =

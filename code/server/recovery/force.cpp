@@ -42,6 +42,11 @@ class ForcedEntries {
   // Returns false if the member cannot become a voter. The promotion comes before the
   // removals, because a configuration must always have a voter.
   bool leaveOnlySelf(const std::string& name) {
+#if STAGE >= JOIN_ETCD
+    // A start that has learned the etcd's release could reject this member's promotion,
+    // and the removals would then leave no voter.
+    if (wasUndecided_ || cluster_.undecidedLearners().contains(id_)) return false;
+#endif
     if (!config_.votersOutgoing.empty()) {
       append(raft::confchange::entryOf(raftpb::ConfChangeV2()));
       logLines.emplace_back("leaving the joint configuration");
@@ -90,6 +95,10 @@ class ForcedEntries {
   }
 
   void apply(const raftpb::ConfChangeV2& change) {
+#if STAGE >= JOIN_ETCD
+    state_.decideLearners();
+    if (cluster_.undecidedLearners().contains(id_)) wasUndecided_ = true;
+#endif
     config_ = state_.applyConfChange(
         change, [this](const auto& allowed) { return node_.applyConfChange(allowed); });
   }
@@ -99,6 +108,9 @@ class ForcedEntries {
   raftpb::ConfState config_;
   Cluster& cluster_;
   State& state_;
+#if STAGE >= JOIN_ETCD
+  bool wasUndecided_ = false;
+#endif
 };
 
 }  // namespace

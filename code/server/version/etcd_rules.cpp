@@ -15,6 +15,16 @@ namespace server {
 std::optional<bool> EtcdRules::ask(EtcdFix fix, std::optional<raft::Index> index) {
   const bool mayWait = fix != EtcdFix::LearnerUpdate;
   if (mayWait && (hasUnknownPeer() || !etcds().empty())) askAllPeers();
+  const auto precedesARemoval = [&] {
+    const csp::MutexLock lock(lock_);
+    return std::ranges::any_of(removedAt_, [&](auto& at) { return *index < at.second; });
+  };
+  // Only the remaining peers can know the release of an etcd that has been removed.
+  if (mayWait && index && precedesARemoval() && etcds(index).empty()) {
+    const std::vector<MemberInfo> peers = peersToAsk();
+    rafthttp::callConcurrently(peers.size(),
+                               [&](std::size_t i) { copyReleasesOf(peers[i]); });
+  }
   const bool isAnyUnknown = hasUnknownPeer();
   if (const std::vector<Release> known = etcds(index); !known.empty()) {
     return std::ranges::any_of(known, [fix](auto& etcd) { return !hasFix(etcd, fix); });

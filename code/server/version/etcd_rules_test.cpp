@@ -20,9 +20,9 @@ using Ids = std::vector<NodeId>;
 
 class BesideAnEtcd : public ScriptedServer {
  protected:
-  BesideAnEtcd() {
+  explicit BesideAnEtcd(const Ids& voterIds = {1, 2, 3}, const Ids& learnerIds = {4}) {
     options_.limits.isEtcdMember = true;
-    prepare({1, 2, 3}, {4},
+    prepare(voterIds, learnerIds,
             {{.version = rafthttp::Version{3, 5}}, mark(1), mark(3), mark(4)});
     peer(3).set("/version", {.body = versionResponse("3.5.0+raftetcd", "3.5.0")});
     stopEtcd();
@@ -196,6 +196,18 @@ TEST_F(BesideAnEtcd, AChangeBesideAnUndecidedLearnerIsNotReplayed) {
   EXPECT_TRUE(state.needsSnapshot.load());
 }
 
+class LearnerBesideAnEtcd : public BesideAnEtcd {
+ protected:
+  LearnerBesideAnEtcd() : BesideAnEtcd({2, 3, 4}, {1}) {}
+};
+
+TEST_F(LearnerBesideAnEtcd, CannotForceAClusterWhileItIsUndecided) {
+  start();
+  commit(3, update(1));
+  stop();
+  EXPECT_EQ(forceNewCluster(disk_, options_, 0).error(), rafthttp::Errc::MemberNotFound);
+}
+
 // A member that has just joined, so that its log lists no peers. No Server runs.
 class RulesOfANewMember : public BesideAnEtcd {
  protected:
@@ -256,6 +268,14 @@ TEST_F(RulesOfANewMember, CountARemovedEtcdForEarlierEntries) {
       appendOf(3, {.type = ConfChangeType::ConfChangeRemoveNode, .nodeId = 2}).entries);
   EXPECT_EQ(rules_.ask(EtcdFix::RootRevokes, last_ - 1), true);
   EXPECT_EQ(rules_.ask(EtcdFix::RootRevokes, last_ + 1), std::nullopt);
+}
+
+TEST_F(RulesOfANewMember, ComeFromAPeerIfTheEtcdWasRemovedBeforeItReported) {
+  peers_ = {member(3)};
+  storeAtPeer(9);
+  rules_.noteRemovals(
+      appendOf(3, {.type = ConfChangeType::ConfChangeRemoveNode, .nodeId = 2}).entries);
+  EXPECT_EQ(rules_.ask(EtcdFix::RootRevokes, last_ - 1), true);
 }
 
 TEST_F(RulesOfANewMember, ComeFromTheMembersInTheLogIfNoOtherPeerIsKnown) {
