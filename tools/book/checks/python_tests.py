@@ -15,7 +15,7 @@ RAFTKV = TOOLS / "book" / "tests" / "lab" / "cluster" / "raftkv"  # part of the 
 KUBEADM = TOOLS / "book" / "tests" / "lab" / "kubernetes" / "kubeadm"  # the check `kubeadm`
 RAFTCHECK = TOOLS / "book" / "tests" / "raftcheck"  # has checks of its own
 PROJECT_CLASS = TOOLS / "book" / "tests" / "project" / "design"  # the check `project-class`
-COMMANDS = TOOLS / "book" / "tests" / "commands"
+COMMANDS = TOOLS / "book" / "tests" / "cli"
 
 
 def _pytest(
@@ -61,7 +61,7 @@ def command_tests(context: Context) -> Outcome:
 
 
 def commands(_: Context) -> Outcome:
-    """Starts `./book` for every row of tools/book/tests/commands/table.py."""
+    """Starts `./book` for every row of tools/book/tests/cli/table.py."""
     return _pytest("commands", COMMANDS)
 
 

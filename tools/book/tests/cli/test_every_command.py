@@ -18,8 +18,8 @@ from book.common.paths import PRACTICE_VARIABLE, ROOT
 from book.common.refusal import Refusal
 from book.lab.cluster import members
 from book.lab.kubernetes.directory import PORTS
-from book.tests.commands import rows
-from book.tests.commands.table import WALKTHROUGHS, WITHOUT_ROW
+from book.tests.cli import rows
+from book.tests.cli.table import WALKTHROUGHS, WITHOUT_ROW
 
 
 def modes(group: Any, prefix: str = "./book") -> Iterator[tuple[str, str]]:

@@ -5,7 +5,7 @@ The rows of one walkthrough run in order, in an empty folder that has its own pr
 
 from __future__ import annotations
 
-from book.tests.commands.rows import Row
+from book.tests.cli.rows import Row
 
 EXERCISE = "channels/the-other-half"
 GET = "curl --silent --show-error --fail --noproxy '*'"
