@@ -50,6 +50,7 @@ async function playTours() {
       (index ? find(".etcd-controls > :last-child") : walk.querySelector("button")).click();
       if (find(".pane .is-marked")) result.times.push(performance.now() - began);
       while (find(".etcd-code > p:not(:has(a))")) await new Promise((done) => setTimeout(done, 5));
+      await new Promise(requestAnimationFrame);
       const link = step.querySelector("a");
       const marked = [...document.querySelectorAll(".pane .is-marked")];
       const [first, last = first] = link.hash.match(/\d+/g);

@@ -3,6 +3,9 @@
 (() => {
   "use strict";
 
+  const BLOCK_LINES = 30;
+  const MIN_LINE_PX = 16;
+
   const { make } = globalThis.BOOK_PANE;
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const site = new URL("../../", document.currentScript.src);
@@ -38,6 +41,19 @@
     if (ours)
       links.push(make("a", { href: new URL(ours.url, site), title: ours.text }, _("Our C++")));
     return make("p", { className: "etcd-note" }, make("b", {}, name), ...links);
+  }
+
+  /** Wraps the rows in blocks, which the browser lays out only when they come near the window. */
+  function wrapInBlocks(rows) {
+    let block = null;
+    for (const line of rows) {
+      if (!block || line.previousSibling !== block || block.childElementCount === BLOCK_LINES) {
+        block = make("div", { className: "etcd-block" });
+        line.before(block);
+      }
+      block.append(line);
+      block.style.setProperty("--lines", block.childElementCount);
+    }
   }
 
   globalThis.BOOK_ETCD_FILE = class {
@@ -86,6 +102,7 @@
         rows[0].before(group);
         group.append(...rows);
       }
+      wrapInBlocks(this.#rows);
       const licenceLink = make("a", { href: new URL(licence.url, site) }, licence.text);
       this.footer.replaceChildren(
         make("span", {}, `${credit} · `, licenceLink),
@@ -101,11 +118,16 @@
         this.code.scrollTop = 0;
         return;
       }
+      // The blocks above the range need their true heights now, or the range would move later.
+      const nearby = Math.ceil((2 * innerHeight) / MIN_LINE_PX);
+      for (const line of this.#rows.slice(Math.max(0, first - nearby), last))
+        line.parentElement.style.contentVisibility = "visible";
+      const { top } = rows[0].getBoundingClientRect();
       // A quarter of the free space goes above the range, and at least the height of the note.
-      const height = rows.at(-1).offsetTop + rows.at(-1).offsetHeight - rows[0].offsetTop;
+      const height = rows.at(-1).getBoundingClientRect().bottom - top;
       const covered = this.code.querySelector(".etcd-note")?.offsetHeight ?? 0;
       const above = Math.max(covered, (this.code.clientHeight - height) / 4);
-      this.code.scrollTop = rows[0].offsetTop - above;
+      this.code.scrollTop += top - this.code.getBoundingClientRect().top - above;
     }
   };
 })();
