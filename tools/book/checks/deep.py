@@ -672,7 +672,7 @@ def _of_pages() -> list[Check]:
         _deep(
             "commands",
             "every command and mode of ./book runs as a process, or its programs compile",
-            python_tests.cli,
+            python_tests.commands,
             (*BOOK, "locale", "book"),
             depth=Depth.DEEP,
             needs=(LAST_BUILD,),
