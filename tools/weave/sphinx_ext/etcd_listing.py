@@ -56,7 +56,8 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
         shown = box["listing"]
         licence = relative_uri(f"{page}.html", links.LICENCE_ADDRESS)
         try:
-            box += base.raw(figure(shown, files.read(repositories, shown.link.path), licence))
+            file = files.read(repositories, shown.link.path)
+            box.insert(0, base.raw(figure(shown, file, licence)))
         except WeaveError as error:
             base.logger.error("%s", error.at(f"{page}.rst", box.line), type="weave")
         _compare(box)

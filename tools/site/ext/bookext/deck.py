@@ -161,7 +161,7 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
 
 def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
     """Returns the slides with lines of etcd. The caption leads the first slide if it fits."""
-    *caption, figure = box.children
+    figure, *caption = box.children
     title, notes = [nodes.Text("In etcd’s source")], [*caption, *_prose(section)]
     found = [Slide("code", title, [part], notes) for part in deck_code.in_parts(figure)]
     if caption and deck_code.fits(caption[0].children, found[0].shown[0]):

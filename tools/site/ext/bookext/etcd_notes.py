@@ -15,6 +15,8 @@ from weave.etcd import files, links
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
+LONG_FUNCTION_LINES = 80
+
 
 def collect_links(app: Sphinx, doctree: nodes.document) -> None:
     """Records each link and listing of a page with its innermost section."""
@@ -82,6 +84,11 @@ class Notes:
         lines = range(declaration.first, declaration.last + 1)
         linking = Counter(location for line, location in self._links[path] if line in lines)
         ranked = self._entries.get(Name("function", declaration.name, path), [])
+        if len(lines) > LONG_FUNCTION_LINES:
+            # Many chapters name a long function. The best one links most of its branches.
+            linked = {(at.page, line) for line, at in self._links[path] if line in lines}
+            branches = Counter(page for page, _line in linked)
+            ranked = sorted(ranked, key=lambda location: -branches[location.page])
         for location in (*ranked, *dict(linking.most_common())):
             if chapter := base.chapter_of(location.page):
                 number = _("chapter {number}", number=chapter.number)

@@ -22,6 +22,7 @@ SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/slides.js")
 WINDOW = 355  # the height of a picture on one slide, in SVG units; more would be too small to read
 QUESTION_LINE = 22  # units that each line of a scene's question takes from that height
 LINE_CHARACTERS = 95  # characters per line of a question or a lead sentence
+STEP_CHARACTERS = 115  # the same for a step of a call path, whose file and lines are in small type
 SCALE = 1.5
 OVERHANG = 12  # SVG units by which an arrow's label may extend into the next row, which is faded
 ROW = re.compile(r'<rect x="[\d.]+" y="([\d.]+)" [^>]*class="hit"')
@@ -98,7 +99,8 @@ class Writer:
             head = f"{number}<h1>{title}</h1>"
         style = f"--lead:{_lines(lead)}"
         if slide.kind == "walk":
-            style += f";--lines:{sum(max(1, _lines(p)) for p in PARAGRAPH.findall(shown))}"
+            lines = sum(max(1, _lines(p, STEP_CHARACTERS)) for p in PARAGRAPH.findall(shown))
+            style += f";--lines:{lines}"
         if slide.kind == "idea":
             width, height = map(float, next(iter(SIZE_OF_PICTURE.findall(shown)), (1, 0)))
             style += f";--flow:{'column' if width > 2.6 * height else 'row'}"
@@ -164,9 +166,9 @@ def paused(rows: list[float], height: float, at: float, window: float) -> list[t
     return (windows(before, at, window) if before else []) + windows(after, height, window)
 
 
-def _lines(html: str) -> int:
+def _lines(html: str, characters: int = LINE_CHARACTERS) -> int:
     """Estimates how many lines a question or a lead sentence takes."""
-    return math.ceil(len(unescape(TAGS.sub("", html))) / LINE_CHARACTERS)
+    return math.ceil(len(unescape(TAGS.sub("", html))) / characters)
 
 
 def _window(ident, top, width, height, more=False):

@@ -106,6 +106,13 @@ def test_a_long_call_path_continues_at_a_hand_off():
     assert [len(slide.shown[0]) for slide in (first, second)] == [3, 2] and first.kind == "walk"
 
 
+def test_a_listing_of_etcd_gets_a_slide_with_its_caption():
+    figure = nodes.raw("", '<figure class="excerpt"><span class="x-line">a</span>', format="html")
+    box = nodes.container("", figure, nodes.paragraph("", "Notice."), classes=["b-etcd"])
+    [_, slide] = deck.slides(page(section("How etcd does it", box)))
+    assert (slide.shown, slide.lead) == ([figure], ["Notice."])
+
+
 def test_answers_go_into_the_speaker_notes():
     answer = make("div", nodes.Text("Because."), class_="folded")
     question = make("details", make("summary", nodes.Text("Why?")), answer, class_="question")
