@@ -101,7 +101,8 @@ def test_a_walk_and_supporting_code_are_drawn(tree):
         "walk-hand-off lane-0 to-right span-1",
         "walk-leg lane-1",
     ]
-    assert re.search(r"Starts\.</p>\s*<ul.*?blob/v3.7.0/node.go#L9.*?<em>Waits", html, re.DOTALL)
+    nested = r"Starts\. <span[^>]*>node.go:3</span></p>\s*<ul.*?v3.7.0/node.go#L9.*?<em>Waits"
+    assert re.search(nested, html, re.DOTALL)
     assert re.search(r'ALPHA.html#code-base-old-hpp".*?Is old', html, re.DOTALL)
 
 
