@@ -68,7 +68,7 @@ def test_where_both_stop_the_reason_is_the_same():
 
 
 def test_what_is_missing_is_one_line(monkeypatch):
-    monkeypatch.setattr(core.shutil, "which", lambda command: command == "apt-get")
+    monkeypatch.setattr(core.shutil, "which", lambda command: command not in core.COMMANDS)
     monkeypatch.setattr(core, "FILES", {})
     assert core.absent() == "clang-19, lld-19 are not installed"
     monkeypatch.setattr(core, "COMMANDS", {})
