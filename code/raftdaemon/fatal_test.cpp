@@ -33,10 +33,10 @@ TEST(Refusal, NamesARemedyForEachExhaustedResource) {
 // no peer to recover its data from. INV-THREE_PROCESSES-3
 TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
-    const std::string mend = rejoinAdvice(isAlone);
-    EXPECT_TRUE(mend.starts_with("save the old directory, then")) << mend;
-    EXPECT_EQ(mend.find("copy"), std::string::npos);
-    EXPECT_EQ(mend.find("keep its directory") != std::string::npos, isAlone);
+    const std::string advice = rejoinAdvice(isAlone);
+    EXPECT_TRUE(advice.starts_with("save the old directory, then")) << advice;
+    EXPECT_EQ(advice.find("copy"), std::string::npos);
+    EXPECT_EQ(advice.find("keep its directory") != std::string::npos, isAlone);
   }
 }
 
