@@ -3,13 +3,13 @@
 
 import { _, joinSentences } from "../../../../drawing/language.js";
 import { Unbalanced, carried, solved } from "../../../../judge/steps.js";
-import { TracePlayer } from "../animation/player.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { Card } from "../exercises/card.js";
 import { CAME, kept } from "../exercises/marks.js";
 import { Panel } from "../exercises/panel.js";
 import { need } from "../products.js";
+import { showFailure } from "./failure_view.js";
 import { LiveCluster } from "./live.js";
 import { SOURCE, StepReferee } from "./referee.js";
 
@@ -108,27 +108,8 @@ export class Workbench {
   #show({ trace, program }) {
     this.side.inert = false;
     this.side.hidden = !trace && !program;
-    if (trace) this.#showFailure(trace);
+    if (trace) this.#shown = showFailure(this.side, trace);
     else if (program) this.#showLive(program);
-  }
-
-  #showFailure(trace) {
-    const { statement, detail, advice } = trace.failure;
-    const paragraph = (name, text) => make("p", { class: name, lang: "en" }, text ?? "");
-    this.#shown = new TracePlayer(trace, { isCompact: true, showsFailure: false });
-    this.side.replaceChildren(
-      paragraph("bench-title ex-bad", `✗ ${trace.title}`),
-      paragraph("bench-detail", detail),
-      this.#shown.element,
-      make(
-        "details",
-        { class: "run-fold" },
-        make("summary", {}, _("The rule, and what usually breaks it")),
-        paragraph("", statement),
-        paragraph("", advice),
-      ),
-    );
-    this.#shown.play();
   }
 
   #showLive(program) {
