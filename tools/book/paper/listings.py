@@ -15,6 +15,8 @@ COLUMNS = 100  # the width of the book's code; wider output gets a smaller font 
 
 
 def rewrite(page: Element, coloured: Container[str]) -> None:
+    for folded in tree.select(page, ".x-comment"):
+        folded.drop_tree()
     for excerpt in tree.select(page, "figure.excerpt"):
         lines = [_numbered(line, coloured) for line in tree.select(excerpt, ".x-line")]
         tree.replace(excerpt.find("section"), tree.make("div", "listing numbered", *lines))

@@ -41,6 +41,7 @@ def excerpt_of(
             without=directive.options.get("without", ""),
             fold=directive.options.get("fold"),
             caption=directive.options.get("caption", ""),
+            fold_comments=directive.options.get("fold-comments", ""),
         )
     except WeaveError as error:
         raise error.at(directive.file, directive.line) from None

@@ -13,6 +13,7 @@ from dataclasses import dataclass, field, replace
 
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError, did_you_mean
+from weave.pages import folded_comments
 from weave.story import Stage
 from weave.trees.diff import ADDED, ELIDED, KEPT, REMOVED, Row, counts
 from weave.trees.history import History
@@ -36,6 +37,7 @@ class Excerpt:
     added: int = 0
     removed: int = 0
     symbols: list[Symbol] = field(default_factory=list)
+    comments: frozenset[Row] = frozenset()  # the rows whose comments are folded
 
     def displayed(self) -> set[tuple[str, int]]:
         """The changed lines that this shows: ("new" or "old", number)."""
@@ -82,6 +84,7 @@ def build(
     without: str = "",
     fold: str | None = None,
     caption: str = "",
+    fold_comments: str = "",
 ) -> Excerpt:
     """The excerpt that a directive asks for, or a WeaveError."""
     targets = [_resolve(history, verb, name, stage) for name in split(argument)]
@@ -129,6 +132,7 @@ def build(
         added,
         removed,
         [s for t in targets for s in t.symbols],
+        folded_comments.select(rows, fold_comments),
     )
 
 

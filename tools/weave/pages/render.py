@@ -17,6 +17,7 @@ from pygments.token import STANDARD_TYPES
 from weave.cpp.symbols import brief
 from weave.disk_cache import cached
 from weave.pages.excerpts import Excerpt
+from weave.pages.folded_comments import has_code
 from weave.pages.words import N_, _
 from weave.story import ROOT
 from weave.trees.diff import ADDED, ELIDED, KEPT, REMOVED, Row
@@ -61,7 +62,7 @@ def coloured(text: str, lexer: type[Lexer]) -> list[str]:
     return lines
 
 
-def _line(row: Row, old: list[str], new: list[str], far: bool) -> str:
+def _line(row: Row, old: list[str], new: list[str], far: bool, fold_comment: bool) -> str:
     if row.kind == ELIDED:
         return f'<span class="x-line x-gap">⋯ {escape(row.text)}\n</span>'.replace("⋯ \n", "⋯\n")
     tag, css = TAGS[row.kind]
@@ -70,6 +71,10 @@ def _line(row: Row, old: list[str], new: list[str], far: bool) -> str:
         f' data-n="{row.new}"' if row.new else ""
     )
     css += " x-far" if far else ""
+    if fold_comment and has_code(row):
+        html = html.replace('<span class="c1">', '<span class="c1 x-comment">')
+    elif fold_comment:
+        css += " x-comment"
     return f'<{tag} class="x-line {css}"{numbers}>{html}\n</{tag}>'
 
 
@@ -84,7 +89,8 @@ def code(excerpt: Excerpt, history: History) -> str:
     changes = [n for n, row in enumerate(rows) if row.kind in (ADDED, REMOVED)]
     near = {m for n in changes for m in range(n - NEAR, n + NEAR + 1)}
     return "".join(
-        _line(row, old, new, row.kind == KEPT and n not in near) for n, row in enumerate(rows)
+        _line(row, old, new, row.kind == KEPT and n not in near, row in excerpt.comments)
+        for n, row in enumerate(rows)
     )
 
 

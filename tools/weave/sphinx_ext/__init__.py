@@ -48,6 +48,7 @@ class ExcerptDirective(base.WeaveDirective):
     option_spec = {
         "stage": directives.unchanged,
         "fold": directives.unchanged_required,
+        "fold-comments": directives.unchanged_required,
         "without": directives.unchanged,
         "caption": directives.unchanged,
     }
@@ -62,6 +63,7 @@ class ExcerptDirective(base.WeaveDirective):
             without=self.options.get("without", "").replace("\n", " "),
             fold=fold and words.text(fold, "title of folded code"),
             caption=words.text(self.options.get("caption", ""), "caption of code"),
+            fold_comments=self.options.get("fold-comments", ""),
         )
         base.note_files(self.env, excerpt.file)
         excerpt, tasks = withheld.redact(excerpt, base.history(), self.config.weave_withheld)

@@ -86,9 +86,23 @@
     figure.querySelector("figcaption").append(button);
   }
 
+  function wireComments(figure) {
+    if (!figure.querySelector(".x-comment")) return;
+    const button = document.createElement("button");
+    button.type = "button";
+    button.className = "x-comments";
+    button.textContent = _("All comments");
+    button.setAttribute("aria-pressed", "false");
+    button.addEventListener("click", () => {
+      button.setAttribute("aria-pressed", String(figure.classList.toggle("x-all-comments")));
+    });
+    figure.querySelector("figcaption").append(button);
+  }
+
   function start() {
     for (const figure of document.querySelectorAll("figure.excerpt")) {
       wireTabs(figure);
+      wireComments(figure);
       wireCopy(figure);
     }
   }

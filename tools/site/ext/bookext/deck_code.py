@@ -12,7 +12,7 @@ from bookext.nodes import raw
 
 LINES = range(3, 27)  # how many lines of code or command output one slide may have
 MAX_COLUMNS = 120  # longer lines would be too small to read in a lecture hall
-LINE = re.compile(r'<(?:span|ins|del) class="x-line')
+LINE = re.compile(r'<(?:span|ins|del) class="x-line(?![^"]*x-comment)')
 STOP_WORDS = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
 SENTENCE_END = re.compile(r'[.?!][”")]*(?=\n| +[A-Z]|$)')  # the sources have one sentence per line
 MAX_LEAD_CHARACTERS = 280  # three lines on a slide
