@@ -83,6 +83,12 @@ def raw(html: str) -> nodes.raw:
     return nodes.raw("", html, format="html")
 
 
+def folded(title: str, *content: nodes.Node) -> list[nodes.Node]:
+    """Returns the content inside a closed fold."""
+    begin = f'<details class="x-fold x-rest"><summary>{title}</summary><div class="folded">'
+    return [raw(begin), *content, raw("</div></details>")]
+
+
 def stage_uri(builder: Any, docname: str, stage: Stage, file: str = "", line: int = 0) -> str:
     """From a page to the source of a stage; empty for builders that write no pages, and where
     answers are withheld. A file stands on the page of the stage that wrote it as it is."""

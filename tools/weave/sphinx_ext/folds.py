@@ -30,9 +30,7 @@ def combine(app: Any, doctree: nodes.document) -> None:
 def _wrap(section: nodes.section, run: list[nodes.Node]) -> None:
     first = section.index(run[0])
     rest = _("The remaining code of this step, in {count} excerpts", count=len(run))
-    title = f"<summary>{rest}</summary>"
-    begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
-    section[first : first + len(run)] = [begin, *run, base.raw("</div></details>")]
+    section[first : first + len(run)] = base.folded(rest, *run)
 
 
 def setup(app: Any) -> None:

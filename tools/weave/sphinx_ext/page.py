@@ -25,7 +25,7 @@ ENDING = re.compile(r"(_test)?\.[ch]pp$")
 # Translators: what a chapter does to a file
 IS_BORN, CHANGES, RETIRES = N_("added"), N_("changed"), N_("removed")
 TIMES_PAGE = "docs/reference/chapter-times"
-AT_A_GLANCE = 12  # so many rows of the map stand open
+ONLY_PASSED = re.compile(r"(\[=+\].*\n)?\[  PASSED  \].*")  # GoogleTest's brief report
 
 
 class ChapterDirective(base.WeaveDirective):
@@ -202,12 +202,7 @@ class MapDirective(base.WeaveDirective):
         if not rows:
             return [rooms]
         table = base.table(head, rows, "b-map")
-        if len(rows) <= AT_A_GLANCE:
-            return [rooms, table]
-        touches = _("The {count} files that this chapter touches", count=len(rows))
-        title = f"<summary>{touches}</summary>"
-        begin = base.raw(f'<details class="x-fold x-rest">{title}<div class="folded">')
-        return [rooms, begin, table, base.raw("</div></details>")]
+        return [rooms, *base.folded(_("Files that this chapter touches"), table)]
 
     def _row(
         self, stage: Stage, stem: str, changes: dict[str, list[Row]], staged: bool
@@ -324,7 +319,8 @@ class ProofsDirective(base.WeaveDirective):
                 )
             link = nodes.reference("", name, refid=name.lower().replace("_", "-"), internal=True)
             rows.append([[link], base.joined(links)])
-        return [base.table([_("Invariant"), _("Tests that prove it")], rows, "b-proofs")]
+        table = base.table([_("Invariant"), _("Tests that prove it")], rows, "b-proofs")
+        return base.folded(_("The tests of each invariant"), table)
 
 
 class RunDirective(base.WeaveDirective):
@@ -341,7 +337,8 @@ class RunDirective(base.WeaveDirective):
 
     def make(self) -> list[nodes.Node]:
         assert self.stage
-        text = "\n".join([f"$ {self.arguments[0]}", *self.content])
+        output = [] if ONLY_PASSED.fullmatch("\n".join(self.content)) else list(self.content)
+        text = "\n".join([f"$ {self.arguments[0]}", *output])
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
         block["linenos"] = False
         return [nodes.container("", block, classes=["b-run"])]

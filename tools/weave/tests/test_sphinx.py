@@ -125,6 +125,19 @@ def test_pages_build(tree):
     assert 'id="code-base-fast-hpp-L6"' in tree.read("out/source/BETA.html")
 
 
+def test_bookkeeping_is_folded_or_omitted(tree):
+    run = "\n.. run:: b/{}_test\n\n   {}[==========] 2 tests ran.\n   [  PASSED  ] {} tests.\n"
+    runs = run.format("quiet", "", 71) + run.format("counting", "9 orders\n   ", 72)
+    tree.write("chapters/first.rst", PAGE + runs)
+    assert build(tree, "html", *STRICT).stderr == ""
+    html = tree.read("out/chapters/first.html")
+    visible = re.sub(r"</summary>.*?</details>", "", html, flags=re.DOTALL)
+    for folded in ("b-map", "b-proofs"):
+        assert folded in html and folded not in visible
+    assert "b/quiet_test" in visible and "71 tests" not in html
+    assert "9 orders" in visible and "72 tests" in visible
+
+
 def test_students_do_not_see_what_they_are_to_write(tree):
     tree.write("chapters/first.rst", PAGE + "\n.. newborn:: base::make(*) base::hidden\n")
     task = """Task("Two of it", "Yours to write", "chapters/second", "two",
