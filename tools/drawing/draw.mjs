@@ -10,6 +10,7 @@
 //       animation} or {complaint}
 //   {what: "figure", name, text, description}         a recording, as its program printed it
 //       {wide, narrow, sentence, controls} of its initial state, or {complaint}
+//   {what: "rows", picture, description}              cells or lanes: {wide, narrow} or {complaint}
 //   {what: "texts", name, text}                       its translatable {texts}, or {complaint}
 //   {what: "words", words}                            {}; sets the translations for later requests
 //   {what: "legend"}                                  {html}
@@ -25,10 +26,12 @@ import { TraceError, isCluster, opening, read } from "./trace.js";
 import { sentence, transcript } from "./words.js";
 import { legend } from "./legend.js";
 import { rooms } from "./rooms.js";
+import { drawRows } from "./rows.js";
 
 const DRAW = {
   scene: withTrace(scene),
   figure: initialView,
+  rows: drawRows,
   texts: withTrace((trace) => ({ texts: authored(trace) })),
   words: ({ words }) => (speak(words), {}),
   legend: () => ({ html: legend() }),

@@ -1,12 +1,26 @@
-// The shapes that all interactive figures share. Their classes are in picture.css.
+// The shapes that interactive figures, cells and lanes share. Their classes are in picture.css.
 
 import { _, listed } from "./language.js";
-import { el, num, text, widthOf } from "./shapes.js";
+import { el, escape, num, text, widthOf } from "./shapes.js";
 
 const LETTER = 5.7; // the average width of a letter in small text
 const HATCH = 7; // the horizontal distance between the lines of a hatched area
 const SWATCH = 16;
 const LEGEND_ROW = 21;
+
+export const WIDTHS = { wide: 600, narrow: 358 };
+
+/** The SVG element of one layout, "wide" or "narrow". */
+export const figureSvg = (layout, width, { height, parts }, description) =>
+  el("svg", el("desc", escape(description)) + parts.flat(Infinity).join(""), {
+    xmlns: "http://www.w3.org/2000/svg",
+    class: `fig fig-${layout}`,
+    viewBox: `0 0 ${width} ${height}`,
+    width,
+    height,
+    role: "img",
+    "aria-label": description,
+  });
 
 export const hasBit = (bits, index) => ((bits >> index) & 1) === 1;
 

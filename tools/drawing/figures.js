@@ -35,9 +35,7 @@ import * as unreadResponses from "./figure_unread_responses.js";
 import * as walSectors from "./figure_wal_sectors.js";
 import * as zeroedSector from "./figure_zeroed_sector.js";
 import { controlsHtml } from "./figure_controls.js";
-import { el, escape } from "./shapes.js";
-
-const WIDTHS = { wide: 600, narrow: 358 };
+import { WIDTHS, figureSvg } from "./figure_parts.js";
 
 export const FIGURES = {
   btree_pages: btreePages,
@@ -77,18 +75,9 @@ export function show(name, { controls, shared, states }, at, description) {
     states[JSON.stringify(controls.map((control) => ({ ...at, ...changes })[control.name]))];
   const view = { at, state: stateAt({}), shared, stateAt };
   const widths = { ...WIDTHS, wide: figure.WIDE ?? WIDTHS.wide };
-  const [wide, narrow] = Object.entries(widths).map(([layout, width]) => {
-    const { height, parts } = figure.draw(view, width);
-    return el("svg", el("desc", escape(description)) + parts.flat(Infinity).join(""), {
-      xmlns: "http://www.w3.org/2000/svg",
-      class: `fig fig-${layout}`,
-      viewBox: `0 0 ${width} ${height}`,
-      width,
-      height,
-      role: "img",
-      "aria-label": description,
-    });
-  });
+  const [wide, narrow] = Object.entries(widths).map(([layout, width]) =>
+    figureSvg(layout, width, figure.draw(view, width), description),
+  );
   const sentence = figure.sentence(view);
   return { wide, narrow, width: widths.wide, sentence, controls: figure.controls(view) };
 }

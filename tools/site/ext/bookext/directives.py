@@ -11,7 +11,8 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from book.common.paths import TRACES
-from bookext import before, dot, pictures, play, slides
+from book.scenes.drawing import PictureError
+from bookext import before, dot, pictures, play, rows, slides
 from bookext.nodes import make, own, raw, summary, words
 from weave.pages.words import _, text
 from weave.sphinx_ext import base
@@ -231,7 +232,7 @@ class Scene(Boxed):
 
 
 class Picture(Boxed):
-    """A Graphviz source of diagrams/, drawn at build in the book's colours."""
+    """Cells, lanes or a Graphviz source of diagrams/, drawn at build in the book's colours."""
 
     required_arguments, optional_arguments = 1, 0
     option_spec = {"alt": directives.unchanged_required}
@@ -242,13 +243,16 @@ class Picture(Boxed):
             raise self.error(
                 f"picture {name} has no :alt: — say in a sentence or two what it shows"
             )
-        path = Path(self.env.srcdir) / "diagrams" / f"{name}.dot"
+        path = Path(self.env.srcdir) / "diagrams" / f"{name}.toml"
+        if not path.exists():
+            path = path.with_suffix(".dot")
         for file in (path, *path.with_name("rendered").glob(f"{name}.*.svg")):
             self.env.note_dependency(str(file))
         try:
             alt = text(self.options["alt"], f"picture {name}, for those who can't see it")
-            svg = dot.svg(path, alt, self.serial(f"picture-{name}"))
-        except dot.DotError as error:
+            ident = self.serial(f"picture-{name}")
+            svg = dot.svg(path, alt, ident) if path.suffix == ".dot" else rows.svg(path, alt)
+        except (dot.DotError, PictureError) as error:
             raise self.error(str(error)) from None
         caption = make("figcaption", *self.body()) if self.content else None
         return [

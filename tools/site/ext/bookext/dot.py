@@ -1,7 +1,7 @@
 """State pictures: Graphviz sources become SVG in the book's type and colours.
 
 A source says what is connected, not how it looks. In it, `class="leader"` (candidate, follower,
-learner, down, accent, quiet) on a node or an edge picks a colour of the book.
+learner, down, accent, bad, quiet) on a node or an edge picks a colour of the book.
 
 Drawings come from the golden files of `weave.pages.graphviz`. Graphviz runs only for a source or a
 translation that has changed since those files were written.
