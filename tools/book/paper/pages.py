@@ -13,6 +13,7 @@ from book.paper.tree import Element
 SCREEN_ONLY = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
+    "raft-recall",
 )
 KEPT_ATTRIBUTES = {"id", "class", "href", "lang", "colspan", "rowspan", "start", "value"}
 GLOSSARY = "docs/glossary"

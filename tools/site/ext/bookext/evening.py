@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import json
 import re
 import textwrap
+from html import escape
 
 from docutils import nodes
 from sphinx.application import Sphinx
@@ -13,6 +15,9 @@ from book.common.refusal import Refusal
 from book.exercises import model, steps
 from book.exercises.model import Exercise
 from bookext import exercises, practice, runs
+from bookext.directives import Boxed
+from bookext.nodes import make, own, raw
+from weave.pages.words import _
 
 # A declaration, with the comment above it: one line, or a block that ends at its own indent.
 DECLARATION = (
@@ -87,7 +92,29 @@ class Step(exercises.Exercises):
         return [self.code("\n\n".join(map(textwrap.dedent, solved)))]
 
 
+class SmallRaft(Boxed):
+    """Compares a chapter with the tutorial. The argument names a step, and then the functions that
+    play/js/evening/recall.js offers from the reader's file of that step or a later one."""
+
+    required_arguments, optional_arguments = 1, 0
+
+    def run(self) -> list[nodes.Node]:
+        self.assert_has_content()
+        name, *functions = self.arguments[0].split()
+        tutorial = steps.all_steps()
+        number = next((step.step for step in tutorial if steps.milestone(step) == name), 0)
+        if not number or not set(functions) <= steps.functions(steps.solution(number)).keys():
+            raise self.error("small-raft needs the name of a step, and functions of that step")
+        link = f":doc:`/{steps.page_of(tutorial[0])}`"
+        title = own(self.state, _("Compared with {tutorial}", tutorial=link), self.lineno)
+        wanted = {"steps": [step.id for step in tutorial[number - 1 :]], "functions": functions}
+        offer = raw(f'<raft-recall data-wanted="{escape(json.dumps(wanted))}"></raft-recall>')
+        comparison, *summaries = self.body()
+        return [make("div", make("p", *title), comparison, offer, *summaries, class_="small-raft")]
+
+
 def setup(app: Sphinx) -> None:
+    app.add_directive("small-raft", SmallRaft)
     app.add_directive("evening-code", Code)
     app.add_directive("evening-run", Run)
     app.add_directive("evening-exercise", Step)

@@ -1,5 +1,7 @@
 """The routes, the parts' opening pages, and the data that the scripts get."""
 
+import re
+
 import pytest
 
 from book.exercises import model
@@ -9,6 +11,7 @@ from bookext.routes import FORK, part_page, routes
 from weave import story
 
 STORY = story.load()
+LEARN = [c.slug for c in STORY.chapters if f"chapters/{c.slug}" in routes(STORY)[0].pages]
 
 
 @pytest.mark.parametrize("route", routes(STORY), ids=lambda route: route.name)
@@ -18,6 +21,18 @@ def test_a_route_visits_existing_pages_once_and_chapters_in_order(route):
     assert FORK in route.pages[:-1]
     in_order = [f"chapters/{c.slug}" for c in STORY.chapters if f"chapters/{c.slug}" in route.pages]
     assert [page for page in route.pages if page.startswith("chapters/")] == in_order
+
+
+@pytest.mark.parametrize("slug", LEARN)
+def test_a_chapter_of_learn_raft_recalls_the_tutorial_and_summarizes_what_the_route_skips(slug):
+    page = (story.ROOT / f"chapters/{slug}.rst").read_text("utf-8")
+    [box] = re.findall(r"^\.\. small-raft::.*\n(?:(?:   .*)?\n)+", page, re.MULTILINE)
+    needs = re.search(r":needs:.*\n(?:      .*\n)*", page)[0]
+    slugs = [chapter.slug for chapter in STORY.chapters]
+    needed = set(re.findall(r":`([\w-]+)`", needs))
+    for first, last in re.findall(r"`([\w-]+)`\s+to\s+:chapter-number:`([\w-]+)`", needs):
+        needed.update(slugs[slugs.index(first) : slugs.index(last)])
+    assert needed - set(LEARN) == set(re.findall(r":chapter:`([\w-]+)`", box))
 
 
 @pytest.mark.parametrize("part", STORY.parts, ids=lambda part: part.number)
