@@ -1,11 +1,11 @@
-"""Automatic checks of a translation. It must keep the code, links, numbers and placeholders of the
-English text, use full-width punctuation, and follow the edition's terminology."""
+"""Automatic checks of a translation. It must keep the links and placeholders of the English text,
+use full-width punctuation, and avoid the words that the edition's terminology forbids."""
 
 from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from book.common.refusal import Refusal
@@ -54,9 +54,16 @@ def _prose(entry: Entry, text: str) -> str:
 def _invariant_parts(entry: Entry, text: str) -> dict[str, Counter[str]]:
     placeholders = Counter(set(PLACEHOLDER.findall(text)))
     if entry.plain:
-        code = Counter(QUOTED.findall(text))
-        return {"code": code, "placeholders": placeholders, "tags": Counter(TAG.findall(text))}
-    return {"code": markup.code(text), "links": markup.targets(text), "placeholders": placeholders}
+        return {"placeholders": placeholders, "tags": Counter(TAG.findall(text))}
+    return {"links": markup.targets(text), "placeholders": placeholders}
+
+
+def _differences(kind: str, expected: Iterable[str], found: Iterable[str]) -> Iterator[str]:
+    # Compare sets, because a translation may mention a name more or less often.
+    if lost := sorted(set(expected) - set(found)):
+        yield f"{kind}: lost {', '.join(lost)}"
+    if new := sorted(set(found) - set(expected)):
+        yield f"{kind}: the English has no {', '.join(new)}"
 
 
 def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
@@ -65,14 +72,8 @@ def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
         return
     ours = _invariant_parts(entry, entry.translation)
     for kind, expected in _invariant_parts(entry, entry.plural or entry.english).items():
-        # Compare sets, because a translation may mention a name more or less often.
-        if lost := sorted(set(expected) - set(ours[kind])):
-            yield f"{kind}: lost {', '.join(lost)}"
-        if new := sorted(set(ours[kind]) - set(expected)):
-            yield f"{kind}: the English has no {', '.join(new)}"
+        yield from _differences(kind, expected, ours[kind])
     english, chinese = _prose(entry, entry.english), _prose(entry, entry.translation)
-    if lost := sorted(set(NUMBER.findall(english)) - set(re.findall(r"\d+(?:[.,]\d+)*", chinese))):
-        yield f"numbers: lost {', '.join(lost)}"
     if not entry.plain and len(STRAY_MARKUP.findall(chinese)) > len(STRAY_MARKUP.findall(english)):
         yield "markup: a *, ` or _ stands alone; close it, or write \\ before it"
     for found in HALF_WIDTH.findall(TAG.sub("", chinese)):
@@ -84,11 +85,17 @@ def faults(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
 
 
 def warnings(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
-    """Yields the terms whose usual translation is missing. These are only warnings, because most
-    terms have other meanings in English."""
-    english = _prose(entry, entry.english)
+    """Yields differences that a good translation can have: it may write 10 million in words, quote
+    a picture's translated label, or name an identifier, and most terms have other meanings."""
+    if entry.same:
+        return
+    code = QUOTED.findall if entry.plain else markup.code
+    yield from _differences("code", code(entry.plural or entry.english), code(entry.translation))
+    english, chinese = _prose(entry, entry.english), _prose(entry, entry.translation)
+    if lost := sorted(set(NUMBER.findall(english)) - set(re.findall(r"\d+(?:[.,]\d+)*", chinese))):
+        yield f"numbers: lost {', '.join(lost)}"
     lower = english.lower()
-    for term in () if entry.same else known:
+    for term in known:
         if term.english.lower() in lower and term.is_in(english):
             if not any(word.lower() in entry.translation.lower() for word in term.words):
                 yield f"{term.english} is {'、'.join(term.words)}"

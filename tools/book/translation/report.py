@@ -39,7 +39,7 @@ def examine(path: Path, reformat: bool = False) -> Report:
         if entry.done:
             report.faults += [f"{location}: {fault}" for fault in faults.faults(entry, terms)]
             if warnings := "; ".join(faults.warnings(entry, terms)):
-                report.warnings.append(f"{location}: check the terminology: {warnings}")
+                report.warnings.append(f"{location}: compare with the English: {warnings}")
         elif entry.is_outdated:
             report.warnings.append(f"{location}: the English has changed")
         elif entry.translation:

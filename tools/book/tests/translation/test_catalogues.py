@@ -92,11 +92,9 @@ def test_every_field_survives_writing_and_reading(locale_dir):
         ("A :term:`channel` is *shared*.", ":term:`通道 <channel>`是*共用*的。", None),
         ("It has 5,000 bytes, 1.5 MiB.", "有 5,000 字节，1.5 MiB。", None),
         ("See `Find it`_ for (1 2 3).", "(1 2 3) 见`找出它 <Find it_>`__。", None),
-        ("Call ``step``.", "调用 step。", "code: lost ``step``"),
         ("See :chapter:`log`.", "见:chapter:`ready`。", "links: lost :chapter:`log`"),
         ("A :term:`channel`.", ":term:`通道`。", "links: lost :term:`channel`"),
         ("`It <https://a.example>`__", "`它 <https://b.example>`__", "links: lost <https://a"),
-        ("Node 3 leads.", "节点 2 领导。", "numbers: lost 3"),
         ("{count} tests", "{number} 个测试", "placeholders: lost {count}"),
         ("It is *shared*.", "它是*共用的。", "markup: "),
         ("Yes, it is.", "是的,对。", "a half-width mark: 的,"),
@@ -108,10 +106,24 @@ def test_faults(english, chinese, fault):
     assert found[0].startswith(fault) if fault else not found
 
 
+@pytest.mark.parametrize(
+    "english, chinese, note",
+    [
+        ("It is labelled ``loop``.", "它标为“循环”。", "code: lost ``loop``"),
+        ("It returns.", "``step`` 返回。", "code: the English has no ``step``"),
+        ("It has 10 million states.", "它有一千万个状态。", "numbers: lost 10"),
+    ],
+)
+def test_different_code_or_digits_are_a_note(english: str, chinese: str, note: str) -> None:
+    entry = Entry(english, translation=chinese)
+    assert not list(faults.faults(entry, TERMS))
+    assert list(faults.warnings(entry, TERMS)) == [note]
+
+
 def test_a_number_after_a_line_break_in_a_picture_is_read_whole():
     def found(chinese):
         entry = Entry(r"length\n1,024", plain=True, translation=chinese)
-        return list(faults.faults(entry, TERMS))
+        return list(faults.warnings(entry, TERMS))
 
     assert found(r"长度\n1,024") == []
     assert found(r"长度\n2,024") == ["numbers: lost 1,024"]
