@@ -71,7 +71,9 @@ LeadershipTransfer::Hooks Server::transferHooks() {
           [this](const csp::Context& ctx, raftpb::Message m) {
 #if STAGE >= JOIN_ETCD
             EtcdRules& rules = versionMonitor_.etcdRules();
-            if (options_.limits.isEtcdMember && !rules.prepareFor(m)) return Error();
+            if (options_.limits.isEtcdMember && !m.entries.empty()) {
+              if (!rules.prepareFor(m) || !rules.holdBack(m, applied())) return Error();
+            }
 #endif
             return node_->step(ctx, std::move(m));
           },

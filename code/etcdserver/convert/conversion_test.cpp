@@ -214,6 +214,18 @@ TEST_F(Conversion, UpdatedLearnerIsUndecidedBecauseEtcdsReleaseIsUnknown) {
   EXPECT_THAT(cluster.undecidedLearners(), ElementsAre(3));
 }
 
+TEST_F(Conversion, PromotionOfAnUpdatedLearnerMustBeInASnapshot) {
+  history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
+  history.change(ConfChangeType::ConfChangeUpdateNode, 3);
+  const raft::Index last = history.change(ConfChangeType::ConfChangeAddNode, 3);
+  stopEtcd(0, last, last);
+  EXPECT_THAT(fromEtcd(), HasSubstr("whether the updated learner 3 was promoted"));
+  snapDisk = {};
+  logDisk = {};
+  stopEtcd(last, last, last);
+  EXPECT_EQ(fromEtcd(), "");
+}
+
 TEST_F(Conversion, SecondLearnerIsDecidedByEtcdsDatabaseOrLeftInTheLog) {
   const raft::Index first = history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
   const raft::Index second = history.change(ConfChangeType::ConfChangeAddLearnerNode, 4);

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <limits>
 #include <memory>
+#include <set>
 #include <string_view>
 #include <utility>
 
@@ -50,6 +51,34 @@ class Replayer {
     if (!source_.database) return std::nullopt;
     const base::Error error = state_.restoreFile(*source_.database);
     if (error) return unreadable(source_.databasePath, error);
+    return std::nullopt;
+  }
+
+  // Only newer releases of etcd promote a learner whose URLs were updated, and the member
+  // list looks the same either way. A snapshot's configuration shows the outcome.
+  MaybeProblem checkPromotions() const {
+    using enum raftpb::ConfChangeType;
+    const auto& stored = at_.confState.learners;
+    std::set<raft::NodeId> learners(stored.begin(), stored.end());
+    std::set<raft::NodeId> updated = cluster_.undecidedLearners();
+    for (const server::MemberInfo& member : cluster_.members()) {
+      if (!member.isLearner && learners.contains(member.id)) updated.insert(member.id);
+    }
+    for (const raftpb::Entry& entry : source_.entries) {
+      const auto change = raft::confchange::changeIn(entry);
+      if (!change) continue;
+      for (const auto& [type, id] : change->changes) {
+        if (type == ConfChangeAddLearnerNode) learners.insert(id);
+        if (learners.contains(id) && server::updatesOnlyUrls(*change)) updated.insert(id);
+        if (type != ConfChangeAddNode) continue;
+        learners.erase(id);
+        if (!updated.contains(id)) continue;
+        return Problem{text(source_.path, " does not show whether the updated learner ",
+                            raft::hex(id), " was promoted"),
+                       "start the member once with --snapshot-count 1, write a few keys, "
+                       "and convert it again"};
+      }
+    }
     return std::nullopt;
   }
 
@@ -212,6 +241,7 @@ MaybeProblem replay(Source& source, Direction direction, Replayed& result) {
   }
   Replayer replayer(source);
   if (auto problem = replayer.restore()) return problem;
+  if (auto problem = replayer.checkPromotions()) return problem;
   replayer.applyCommitted(direction);
   replayer.capture(direction, result);
   const raft::Index index = result.snapshot.metadata.index;

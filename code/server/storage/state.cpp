@@ -122,6 +122,8 @@ void State::followLearnerUpdate(raft::NodeId id) {
 bool State::decideLearners() {
   const std::set<raft::NodeId> undecided = cluster_.undecidedLearners();
   if (undecided.empty() || !askEtcds || !knowsEtcds()) return false;
+  // If the last etcd has left without reporting, the other members may list a voter.
+  if (!askEtcds(EtcdFix::LearnerUpdate).has_value()) return false;
   for (const raft::NodeId id : undecided) followLearnerUpdate(id);
   return true;
 }

@@ -73,6 +73,42 @@ bool EtcdRules::prepareFor(const raftpb::Message& m) {
   return dropsInARow_ == 0;
 }
 
+// The two rules disagree on whether an undecided learner can be promoted, and on whether
+// it leaves room for another learner. The undecided learners are known only after the
+// earlier changes have been applied, and the leader has committed all of those.
+bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
+  using enum raftpb::ConfChangeType;
+  const bool isAppend = m.type == raftpb::MessageType::MsgApp;
+  if (!isAppend && m.type != raftpb::MessageType::MsgProp) return true;
+  const auto mustWait = [&](const raftpb::Entry& entry) {
+    if (!raft::confchange::isReadable(entry)) return false;
+    const auto change = raft::confchange::changeIn(entry);
+    if (!change || (isAppend && entry.index <= applied) || areKnown()) return false;
+    const auto undecided = cluster_.undecidedLearners();
+    for (const auto& [type, id] : change->changes) {
+      if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
+      if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;
+      if (type == ConfChangeAddNode ? undecided.contains(id) : !undecided.empty()) {
+        warnOfHeldEntry(entry.index);
+        return true;
+      }
+    }
+    return false;
+  };
+  const auto first = std::ranges::find_if(m.entries, mustWait);
+  if (first == m.entries.end()) return true;
+  m.entries.erase(first, m.entries.end());
+  return isAppend;
+}
+
+void EtcdRules::warnOfHeldEntry(raft::Index index) {
+  if (const csp::MutexLock lock(lock_); std::exchange(heldBack_, index) == index) return;
+  config_.logger(raft::Level::Warning,
+                 "not accepting a membership change whose outcome depends on an unknown "
+                 "release of etcd; start an etcd of this cluster, or write its release "
+                 "into the file etcd-releases as the manual describes");
+}
+
 void EtcdRules::onReport(const MemberInfo& peer, const PeerVersion& version) {
   {
     const csp::MutexLock lock(lock_);

@@ -50,6 +50,11 @@ class EtcdRules {
   /// three such messages in a row are dropped.
   bool prepareFor(const raftpb::Message& m);
 
+  /// Cuts `m` before a membership change whose outcome may depend on an unknown release,
+  /// so that the default never decides who votes. The leader sends the rest again.
+  /// `applied` is this member's applied index. Returns false if `m` must be dropped.
+  bool holdBack(raftpb::Message& m, raft::Index applied);
+
   /// Records a response to `/version`. Unless areKnown(), it also asks `peer` for the
   /// releases that `peer` has stored.
   void onReport(const MemberInfo& peer, const PeerVersion& version);
@@ -64,6 +69,7 @@ class EtcdRules {
   bool isNoEtcd(raft::NodeId id) const;
   std::optional<PeerVersion> askPeer(const MemberInfo& peer);
   void askAllPeers();
+  void warnOfHeldEntry(raft::Index index);
   bool copyReleasesOf(const MemberInfo& peer);
 
   const rafthttp::Config& config_;
@@ -74,6 +80,7 @@ class EtcdRules {
   std::map<raft::NodeId, PeerProgram> programs_ RAFT_GUARDED_BY(lock_);  // as reported
   std::map<raft::NodeId, raft::Index> removedAt_ RAFT_GUARDED_BY(lock_);
   int dropsInARow_ RAFT_GUARDED_BY(lock_) = 0;
+  std::optional<raft::Index> heldBack_ RAFT_GUARDED_BY(lock_);  // as last logged
   csp::TimePoint pausedUntil_ RAFT_GUARDED_BY(lock_);  // see askAllPeers
 };
 

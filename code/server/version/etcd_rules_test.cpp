@@ -143,6 +143,38 @@ TEST_F(BesideAnEtcd, ALearnerStaysUndecidedUntilTheReleaseIsKnown) {
   EXPECT_EQ(voters(), (Ids{1, 2, 3}));
 }
 
+TEST_F(BesideAnEtcd, APromotionIsNotAcceptedUntilTheReleaseIsKnown) {
+  start();
+  raftpb::Message both = appendOf(3, update());
+  both.entries.push_back(appendOf(3, promotion()).entries.front());
+  both.commit = last_;
+  ASSERT_TRUE(eventually([&] {
+    receive(both);
+    return hasLogged("not accepting a membership change") || server_->applied() == last_;
+  }));
+  EXPECT_EQ(server_->log().lastIndex(), last_ - 1);
+  storeAtPeer(21);
+  --last_;
+  commit(3, promotion());
+  EXPECT_EQ(voters(), (Ids{1, 2, 3}));
+}
+
+TEST_F(BesideAnEtcd, AnOrdinaryPromotionNeedsNoRelease) {
+  start();
+  commit(3, update(3));
+  commit(3, promotion());
+  EXPECT_EQ(voters(), (Ids{1, 2, 3, 4}));
+}
+
+TEST_F(BesideAnEtcd, ALearnerStaysUndecidedIfTheEtcdLeavesWithoutReporting) {
+  start();
+  commit(3, update());
+  commit(3, {.type = ConfChangeType::ConfChangeRemoveNode, .nodeId = 2});
+  commit(3, update(3));
+  EXPECT_EQ(propose(ConfChangeType::ConfChangeAddNode, 4),
+            ChangeRejection::UndecidedLearner);
+}
+
 TEST_F(BesideAnEtcd, AnUndecidedLearnerIsDecidedWithoutAnotherEntry) {
   retryReadsQuickly();  // the election timeout is also the interval of Driver::maintain
   start();
@@ -259,6 +291,16 @@ TEST_F(RulesOfANewMember, AdmitAnUpdateFromAnUnreachableSenderAtTheFourthAttempt
   for (const bool isAdmitted : {false, false, false, true, false}) {
     EXPECT_EQ(rules_.prepareFor(appendOf(2, update())), isAdmitted);
   }
+}
+
+TEST_F(RulesOfANewMember, DropAForwardedSecondLearnerBesideAnUndecidedOne) {
+  cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
+  raftpb::Message m =
+      appendOf(3, {.type = ConfChangeType::ConfChangeAddLearnerNode, .nodeId = 5});
+  m.type = MessageType::MsgProp;
+  EXPECT_TRUE(rules_.holdBack(m, 0));
+  cluster_.setUndecided(4, true);
+  EXPECT_FALSE(rules_.holdBack(m, 0));
 }
 
 TEST_F(RulesOfANewMember, CountARemovedEtcdForEarlierEntries) {
