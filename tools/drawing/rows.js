@@ -133,7 +133,8 @@ class Sheet {
       const target = x + (isRight ? 1 : -1) * (clearance + width / 2);
       return { ...one, room, target };
     });
-    this.drawTexts(beside, true);
+    const isSlanted = arrows.some(({ from, to }) => from !== to);
+    if (!this.drawTexts(beside, true).length && isSlanted) this.y += 12;
     this.y += 10;
   }
 
