@@ -144,7 +144,7 @@ class Sheet {
     const bars = row.bars.map((bar) => {
       const width = (bar.to - bar.from) * this.unit;
       const words = block(bar, width - 4, false);
-      const fits = words.width <= width - 1 && words.lines.length <= (isCells ? 3 : 2);
+      const fits = words.width <= width && words.lines.length <= (isCells ? 3 : 2);
       return { ...bar, width, words: fits ? words : undefined };
     });
     // A text that has no room in its shape goes to the side of the row that no arrow uses.

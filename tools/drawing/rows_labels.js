@@ -4,11 +4,23 @@ import { cross, line, small } from "./figure_parts.js";
 import { widthOf, wrap } from "./shapes.js";
 
 export const LEADING = 15;
-export const SIGN = 13; // the width of the check mark or cross before a text
+const SIGN = 13; // the width of the check mark or cross before a text
 const LETTER = 6; // the average width of a letter, which may be bold
 const GAP = 9; // between neighbouring labels
 const WIDTHS = [300, 220, 170, 130, 105, 85, 70, 55, 40]; // tried in turn for a crowded row
 const CLASSES = { bad: "f-accent", good: "f-title", focus: "f-title", absent: "f-muted" };
+
+// The widths of the letters that differ most from the average.
+const LETTERS = [
+  [/[ ijl.,:;'!I]/, 3.1],
+  [/[frt()/-]/, 4.2],
+  [/[mwMW…→]/, 10],
+  [/[A-Z]/, 7.5],
+  [/[!-~]/, 6.5],
+];
+const letterWidth = (letter) =>
+  LETTERS.find(([kind]) => kind.test(letter))?.[1] ?? widthOf(letter) * LETTER;
+const pixels = (words) => [...words].reduce((sum, letter) => sum + letterWidth(letter), 0);
 
 export const hasSign = (look) => look === "good" || look === "bad";
 
@@ -28,19 +40,19 @@ export function block({ text = "", look }, room, isSigned = hasSign(look)) {
   const count = wrap(text, limit).length;
   while (count > 1 && limit > longest && wrap(text, limit - 1).length === count) limit -= 1;
   const lines = wrap(text, limit);
-  const width = indent + Math.max(0, ...lines.map(widthOf)) * LETTER;
+  const width = indent + Math.max(0, ...lines.map(pixels));
   return { lines, look, indent, width, height: lines.length * LEADING };
 }
 
 /** Draws a block whose top edge is centred on (x, top). */
 export function drawBlock({ lines, look, indent }, x, top, classes = "f-halo") {
   const middle = x + indent / 2;
-  const left = middle - (widthOf(lines[0] ?? "") * LETTER) / 2;
+  const left = middle - pixels(lines[0] ?? "") / 2;
   return [
     lines.map((words, i) =>
       small(middle, top + 11.5 + i * LEADING, words, `${classes} ${CLASSES[look] ?? ""}`),
     ),
-    indent ? sign(left - SIGN / 2 - 1, top + LEADING / 2, look) : "",
+    indent ? sign(left - SIGN / 2 - 2, top + LEADING / 2, look) : "",
   ];
 }
 
