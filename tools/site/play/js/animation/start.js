@@ -5,7 +5,10 @@ import { TracePlayer } from "./player.js";
 class ClusterRun extends HTMLElement {
   connectedCallback() {
     const trace = JSON.parse(this.querySelector("script").textContent);
-    this.replaceChildren(new TracePlayer(trace, { isCompact: true }).element);
+    const player = new TracePlayer(trace, { isCompact: true });
+    // The first frame is an empty cluster. At the last frame, Play starts from the beginning.
+    player.go(player.run.last.number);
+    this.replaceChildren(player.element);
     this.classList.add("alive");
   }
 }
