@@ -14,6 +14,7 @@ import { checkDisk } from "./disk.mjs";
 import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
 import { operated } from "./figures.mjs";
+import { checkFirstScreens } from "./first_screen.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
 import { checkGuide, checkSharedProgress } from "./guide.mjs";
@@ -411,6 +412,15 @@ later("removed lines visible", () =>
   ),
 );
 
+later("folded comments", () =>
+  withExcerpt("figure.excerpt:has(.x-comment)", async (page, figure) => {
+    const comment = figure.locator(".x-comment").first();
+    if (await comment.isVisible()) return "the comment is not folded";
+    await figure.getByRole("button", { name: "All comments" }).click();
+    return (await comment.isVisible()) ? "" : "the button does not show the comment";
+  }),
+);
+
 // There is one clipboard. What is copied comes into it a moment later.
 async function copied(page, button, click) {
   await page.evaluate(() => navigator.clipboard.writeText(""));
@@ -505,6 +515,7 @@ const queue = [
   checkWithoutServer,
   checkEdition,
   checkReading,
+  () => checkFirstScreens({ check, browser, root }, chapters),
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,
 ];

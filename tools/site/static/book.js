@@ -72,7 +72,7 @@
     for (const box of wide) box.tabIndex = 0;
   });
   for (const box of document.querySelectorAll(
-    "article .highlight pre, .table-wrapper, .scene-view, .picture-view, .chapter-strip",
+    "article .highlight pre, .table-wrapper, .scene-view, .picture-view",
   ))
     reachable.observe(box);
 

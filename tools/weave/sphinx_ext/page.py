@@ -65,7 +65,10 @@ class ChapterDirective(base.WeaveDirective):
                 *self.inline(self.options["promise"], "promise"),
                 classes=["chapter-promise"],
             )
-        opening += base.raw(self._strip(chapter, stages))
+        effort = times.effort(history, chapter)
+        facts = nodes.container(classes=["chapter-facts"])
+        minutes = times.duration(effort.minutes_to_read)
+        facts += base.raw(f'<p class="chapter-time"><strong>{_("To read")}</strong> {minutes}</p>')
         if self.options.get("needs"):
             needs = nodes.paragraph(
                 "",
@@ -74,7 +77,9 @@ class ChapterDirective(base.WeaveDirective):
                 *self.inline(self.options["needs"], "what the chapter needs"),
                 classes=["chapter-needs"],
             )
-            opening += needs
+            facts += needs
+        facts += base.folded(_("Code and tests"), base.raw(self._strip(chapter, stages, effort)))
+        opening += facts
         return [opening]
 
     def _search_terms(self, chapter: Chapter) -> list[str]:
@@ -86,9 +91,9 @@ class ChapterDirective(base.WeaveDirective):
         terms = (" ".join(term.split()) for term in re.split("[,，、]", listed))
         return list(dict.fromkeys(term for term in terms if term))
 
-    def _strip(self, chapter: Chapter, stages: list[Stage]) -> str:
+    def _strip(self, chapter: Chapter, stages: list[Stage], effort: times.Effort) -> str:
         history = base.history()
-        facts = self._times()
+        facts = self._times(effort)
         if stages:
             last, before = stages[-1], history.previous(stages[0])
             facts.append(
@@ -124,10 +129,8 @@ class ChapterDirective(base.WeaveDirective):
         uri, title = escape(self.page_uri(docname)), escape(chapter.title)
         return f'<a href="{uri}" title="{title}">{chapter.number}</a>'
 
-    def _times(self) -> list[tuple[str, str]]:
-        assert self.chapter
-        effort = times.effort(base.history(), self.chapter)
-        facts = [(_("To read"), times.duration(effort.minutes_to_read))]
+    def _times(self, effort: times.Effort) -> list[tuple[str, str]]:
+        facts = []
         if effort.typed_lines:
             time, lines = times.duration(effort.minutes_to_build), f"{effort.typed_lines:,}"
             typing = _("{time} if you type its {lines} lines", time=time, lines=lines)

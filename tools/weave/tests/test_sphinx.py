@@ -132,7 +132,7 @@ def test_bookkeeping_is_folded_or_omitted(tree):
     assert build(tree, "html", *STRICT).stderr == ""
     html = tree.read("out/chapters/first.html")
     visible = re.sub(r"</summary>.*?</details>", "", html, flags=re.DOTALL)
-    for folded in ("b-map", "b-proofs"):
+    for folded in ("b-map", "b-proofs", "Built and tested"):
         assert folded in html and folded not in visible
     assert "b/quiet_test" in visible and "71 tests" not in html
     assert "9 orders" in visible and "72 tests" in visible

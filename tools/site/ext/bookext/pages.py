@@ -25,7 +25,7 @@ WORD = re.compile(r"(?<=[a-z\d.])(?=[A-Z])|(?<=[/_])(?=\w)")
 
 
 def chapter_opening(app, doctree):
-    """The number stands above the title, large, with its part in Roman figures."""
+    """The number stands before the title, large, with its part in Roman figures."""
     for opening in [
         n for n in doctree.findall(nodes.container) if "chapter-opening" in n["classes"]
     ]:
