@@ -43,8 +43,12 @@ class Bound final : public BoundRaft {
     if constexpr (STEP >= 2) {
       Report report{raft_.role, raft_.currentTerm, {}, 0};
       if constexpr (STEP >= 3) {
-        for (size_t i = 1; i < raft_.log.size(); i++)
-          report.log.push_back(raft_.log[i].term);
+        report.hasPlaceholder = !raft_.log.empty();
+        if (report.hasPlaceholder)
+          report.log.assign(raft_.log.begin() + 1, raft_.log.end());
+        if constexpr (requires { report.matchIndex = &raft_.matchIndex; }) {
+          report.matchIndex = &raft_.matchIndex;
+        }
       }
       if constexpr (STEP >= 4) report.commit = raft_.commitIndex;
       return report;

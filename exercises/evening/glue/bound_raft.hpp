@@ -1,6 +1,7 @@
 // The interface between a reader's raft.cpp and the programs that run it.
 #pragma once
 
+#include <map>
 #include <memory>
 #include <optional>
 #include <vector>
@@ -9,12 +10,14 @@
 
 namespace evening {
 
-// What raftcheck is told about a node after each step.
+// What the checks know about a node after each step.
 struct Report {
   Role role = Role::Follower;
   Term term = 0;
-  std::vector<Term> log;  // From index 1.
+  std::vector<Entry> log;  // From index 1.
   Index commit = 0;
+  bool hasPlaceholder = true;
+  const std::map<NodeId, Index>* matchIndex = nullptr;  // Null if the reader replaced it.
 };
 
 // A `Raft` of any step. Events that its step does not handle yet are ignored.

@@ -1,5 +1,5 @@
 // The program that raftcheck starts once per node. Its arguments are features to declare.
-#include <signal.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include <cstdio>
@@ -13,12 +13,10 @@ int main(int argc, char** argv) {
   dup2(STDERR_FILENO, STDOUT_FILENO);
   std::setvbuf(stdout, nullptr, _IONBF, 0);
 
-  // To find the line of a crash, ./book check preloads a handler for SIGSEGV. A failed
-  // assertion and a division by zero need the same handler.
-  struct sigaction onCrash {};
-  sigaction(SIGSEGV, nullptr, &onCrash);
-  sigaction(SIGABRT, &onCrash, nullptr);
-  sigaction(SIGFPE, &onCrash, nullptr);
+  // An endless loop that appends to the log must not use up the machine's memory.
+  constexpr rlim_t kMaxMemoryBytes = 256 << 20;
+  const rlimit memory{kMaxMemoryBytes, kMaxMemoryBytes};
+  setrlimit(RLIMIT_DATA, &memory);
 
   auto node = evening::newProtocolNode({argv + 1, argv + argc});
   char* line = nullptr;

@@ -9,23 +9,31 @@
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
-#include <nlohmann/json.hpp>
 #include <optional>
+#include <tuple>
 #include <type_traits>
 #include <utility>
 
 #include "glue/bound_raft.hpp"
+#include "glue/input.hpp"
 #include "glue/random.hpp"
 
 namespace evening {
 namespace {
 
-using Json = nlohmann::json;
-
 constexpr const char* kOps[] = {"read", "write", "cas"};
 constexpr const char* kRoles[] = {"follower", "candidate", "leader"};
 constexpr const char* kTester = "tester";
 constexpr size_t kUsualLineBytes = 160;
+constexpr int kMaxSendsPerStep = 5000;
+
+// Ends the node at the wrong call, so that the backtrace names the reader's line.
+// tools/site/play/js/evening/accidents.js has the explanation of each `misuse`.
+void require(bool holds, const char* misuse, int value = 0) {
+  if (holds) return;
+  std::fprintf(stderr, "\nmisuse of the host: %s %d\n", misuse, value);
+  std::abort();
+}
 
 // Joins strings, integers and Booleans.
 template <typename... Parts>
@@ -57,11 +65,6 @@ std::string arrayOf(const Items& items, TextOf textOf) {
   return text += ']';
 }
 
-// The number in the name of a node or a client: 2 for "n2".
-int numberIn(const Json& name) {
-  return std::atoi(name.get_ref<const std::string&>().c_str() + 1);
-}
-
 std::string nodeName(NodeId id) {
   return "n" + std::to_string(id);
 }
@@ -84,6 +87,7 @@ Op opNamed(std::string_view name) {
 // An entry is one short JSON string, such as "term 2: c1#5 write key=1 value=7".
 std::string textOf(const Entry& entry) {
   const Request& request = entry.request;
+  require(request.op >= Op::Read && request.op <= Op::Cas, "entry");
   std::string text =
       join("\"term ", entry.term, ": c", request.client, "#", request.number, " ",
            kOps[static_cast<int>(request.op)], " key=", request.key);
@@ -92,15 +96,13 @@ std::string textOf(const Entry& entry) {
   return text += '"';
 }
 
-Entry entryIn(const Json& text) {
-  Entry entry;
+Entry entryIn(std::string_view text) {
+  Entry entry{takeNumber(text), {takeNumber(text), takeNumber(text)}};
   Request& request = entry.request;
-  char op[8] = "";
-  std::sscanf(text.get_ref<const std::string&>().c_str(),
-              "term %d: c%d#%d %7s key=%d value=%d expected=%d", &entry.term,
-              &request.client, &request.number, op, &request.key, &request.value,
-              &request.expected);
-  request.op = opNamed(op);
+  request.op = opNamed(text.substr(1, text.find(' ', 1) - 1));
+  request.key = takeNumber(text);
+  request.value = takeNumber(text);
+  request.expected = takeNumber(text);
   return entry;
 }
 
@@ -126,27 +128,29 @@ std::string fieldsOf(const AppendEntriesReply& m) {
               m.success, R"(,"matchIndex":)", m.matchIndex);
 }
 
-Message messageIn(const std::string& type, const Json& body) {
-  const Term term = body["term"];
+Message messageIn(std::string_view type, const Input& input) {
+  const Term term = input.number("term");
   if (type == "RequestVote")
-    return RequestVote{term, body["lastLogIndex"], body["lastLogTerm"]};
-  if (type == "RequestVoteReply") return RequestVoteReply{term, body["voteGranted"]};
+    return RequestVote{term, input.number("lastLogIndex"), input.number("lastLogTerm")};
+  if (type == "RequestVoteReply")
+    return RequestVoteReply{term, input.isTrue("voteGranted")};
   if (type == "AppendEntriesReply")
-    return AppendEntriesReply{term, body["success"], body["matchIndex"]};
-  AppendEntries m{
-      term, body["prevLogIndex"], body["prevLogTerm"], {}, body["leaderCommit"]};
-  for (const Json& entry : body["entries"]) m.entries.push_back(entryIn(entry));
+    return AppendEntriesReply{term, input.isTrue("success"), input.number("matchIndex")};
+  AppendEntries m{term, input.number("prevLogIndex"), input.number("prevLogTerm")};
+  m.leaderCommit = input.number("leaderCommit");
+  for (std::string_view entry : input.strings("entries"))
+    m.entries.push_back(entryIn(entry));
   return m;
 }
 
-Request requestIn(const Json& client, const Json& body) {
-  const Op op = opNamed(body["type"].get_ref<const std::string&>());
-  return {.client = numberIn(client),
-          .number = body["msg_id"],
+Request requestIn(std::string_view type, const Input& input) {
+  const Op op = opNamed(type);
+  return {.client = input.number("src"),
+          .number = input.number("msg_id"),
           .op = op,
-          .key = body["key"],
-          .value = body.value(op == Op::Cas ? "to" : "value", 0),
-          .expected = body.value("from", 0)};
+          .key = input.number("key"),
+          .value = input.number(op == Op::Cas ? "to" : "value"),
+          .expected = input.number("from")};
 }
 
 std::string fieldsOf(const Request& request, const Result& result) {
@@ -158,12 +162,12 @@ std::string fieldsOf(const Request& request, const Result& result) {
   return request.op == Op::Write ? R"("type":"write_ok")" : R"("type":"cas_ok")";
 }
 
-PersistentState stateIn(const Json& records) {
+PersistentState stateIn(const Input& init) {
   PersistentState state;
-  state.currentTerm = records.value("currentTerm", state.currentTerm);
-  state.votedFor = records.value("votedFor", state.votedFor);
-  while (records.contains(entryKey(state.log.size()))) {
-    state.log.push_back(entryIn(records[entryKey(state.log.size())]));
+  state.currentTerm = init.number("currentTerm", state.currentTerm);
+  state.votedFor = init.number("votedFor", state.votedFor);
+  while (init.has(entryKey(state.log.size()))) {
+    state.log.push_back(entryIn(init.string(entryKey(state.log.size()))));
   }
   return state;
 }
@@ -171,49 +175,65 @@ PersistentState stateIn(const Json& records) {
 // One run of a node, from `init` to its crash.
 class Life final : public Host {
  public:
-  Life(const Json& init, const std::vector<std::string>& features)
-      : random_{init["seed"]}, stored_(stateIn(init["records"])), synced_(stored_) {
-    id = numberIn(init["node_id"]);
-    for (const Json& name : init["node_ids"]) {
-      if (numberIn(name) != id) peers.push_back(numberIn(name));
+  Life(const Input& init, const std::vector<std::string>& features)
+      : random_{init.number<std::uint64_t>("seed")},
+        stored_(stateIn(init)),
+        synced_(stored_),
+        isProbed_(init.isTrue("probed")) {
+    id = init.number("node_id");
+    for (std::string_view name : init.strings("node_ids")) {
+      if (const NodeId node = takeNumber(name); node != id) peers.push_back(node);
     }
-    write(kTester, R"("type":"init_ok","in_reply_to":)", init["msg_id"].get<int>(),
-          R"(,"features":)", Json(features).dump());
+    auto quoted = [](const std::string& name) { return '"' + name + '"'; };
+    write(kTester, R"("type":"init_ok","in_reply_to":)", init.number("msg_id"),
+          R"(,"features":)", arrayOf(features, quoted));
     raft_ = newRaft(*this);
   }
 
-  std::vector<std::string> step(const Json& input) {
-    now_ = input["now"];
-    const Json& body = input["body"];
-    const auto& type = body["type"].get_ref<const std::string&>();
+  std::vector<std::string> step(std::string_view type, const Input& input) {
+    now_ = input.number<std::int64_t>("now");
+    sends_ = 0;
+    hasSetTimer_ = false;
     if (type == "init") {
       raft_->start();
     } else if (type == "tick") {
       if (std::exchange(wake_, std::nullopt)) raft_->timeout();
-    } else if (body.contains("term")) {
-      raft_->receive(numberIn(input["src"]), messageIn(type, body));
+    } else if (input.has("term")) {
+      raft_->receive(input.number("src"), messageIn(type, input));
     } else {
-      raft_->request(requestIn(input["src"], body));
+      raft_->request(requestIn(type, input));
     }
     writeDone();
     return std::exchange(lines_, {});
   }
 
   void send(NodeId to, const Message& message) override {
+    require(std::ranges::count(peers, to) > 0, "send", to);
+    require(++sends_ <= kMaxSendsPerStep, "flood", kMaxSendsPerStep);
     std::visit([&](const auto& m) { write(nodeName(to), fieldsOf(m)); }, message);
   }
 
   void reply(const Request& request, const Result& result) override {
+    require(request.client > 0, "reply", request.client);
+    require(++sends_ <= kMaxSendsPerStep, "flood", kMaxSendsPerStep);
     write("c" + std::to_string(request.client), fieldsOf(request, result),
           R"(,"in_reply_to":)", request.number);
   }
 
-  void setTimer(int milliseconds) override { wake_ = now_ + milliseconds; }
+  void setTimer(int milliseconds) override {
+    require(milliseconds >= 0, "setTimer", milliseconds);
+    wake_ = now_ + milliseconds;
+    hasSetTimer_ = true;
+  }
 
-  int random(int low, int high) override { return random_.between(low, high); }
+  int random(int low, int high) override {
+    require(low <= high, "random", low);
+    return random_.between(low, high);
+  }
 
   // Only the differences are sent to raftcheck, so a failure's page shows what changed.
   void store(const PersistentState& state) override {
+    require(!state.log.empty() && state.log[0].term == 0, "store");
     if (state.currentTerm != stored_.currentTerm) put("currentTerm", state.currentTerm);
     if (state.votedFor != stored_.votedFor) put("votedFor", state.votedFor);
     for (size_t i = 1; i < std::max(state.log.size(), stored_.log.size()); i++) {
@@ -245,12 +265,25 @@ class Life final : public Host {
     std::string fields = join(R"("type":"done")");
     if (wake_) fields += join(R"(,"wake":)", *wake_);
     if (std::optional<Report> report = raft_->report()) {
-      auto number = [](Term term) { return std::to_string(term); };
+      require(report->hasPlaceholder, "placeholder");
+      require(report->commit >= 0, "commitIndex", report->commit);
+      if (isProbed_) fields += probedFields(*report);
+      auto number = [](const Entry& entry) { return std::to_string(entry.term); };
       fields += join(R"(,"state":{"role":")", kRoles[static_cast<int>(report->role)],
                      R"(","term":)", report->term, R"(,"log":)",
                      arrayOf(report->log, number), R"(,"commit":)", report->commit, "}");
     }
     write(kTester, fields);
+  }
+
+  // What the tutorial's probes need to know, and raftcheck does not.
+  std::string probedFields(const Report& report) const {
+    auto pair = [](const auto& item) {
+      return join("[", item.first, ",", item.second, "]");
+    };
+    return join(R"(,"hasSetTimer":)", hasSetTimer_, R"(,"entries":)",
+                arrayOf(report.log, textOf), R"(,"matchIndex":)",
+                report.matchIndex ? arrayOf(*report.matchIndex, pair) : "[]");
   }
 
   // Writes a line whose body has these fields.
@@ -263,7 +296,10 @@ class Life final : public Host {
   Random random_;
   PersistentState stored_;
   PersistentState synced_;
+  bool isProbed_;
   bool hasUnsynced_ = false;
+  bool hasSetTimer_ = false;  // In this step.
+  int sends_ = 0;             // In this step.
   std::int64_t now_ = 0;
   std::optional<std::int64_t> wake_;
   std::vector<std::string> lines_;
@@ -278,10 +314,10 @@ class RestartingNode final : public ProtocolNode {
   }
 
   std::vector<std::string> step(std::string_view line) override {
-    const Json input = Json::parse(line);
-    const Json& body = input["body"];
-    if (body["type"] == "init") life_ = std::make_unique<Life>(body, features_);
-    return life_->step(input);
+    const Input input(line);
+    const std::string_view type = input.string("type");
+    if (type == "init") life_ = std::make_unique<Life>(input, features_);
+    return life_->step(type, input);
   }
 
  private:

@@ -11,10 +11,11 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from book.checks import evening_rules
 from book.checks.outcome import Check, Context, Outcome, of_errors
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
-from book.exercises import step_check, step_programs, steps
+from book.exercises import step_check, step_failures, step_programs, steps
 from book.exercises.model import Exercise, Run
 from weave.files import write_if_changed
 
@@ -48,6 +49,7 @@ def check_step(step: Exercise, context: Context) -> Outcome:
     """With `--rewrite`, the runs that the page plays are recorded again."""
     findings = [
         *_starter_and_solution(step),
+        *evening_rules.check(step),
         *(_mutant(step, name, text) for name, text in steps.mutants(step).items()),
         *(_recorded(step, run, context.rewrite) for run in step.shown),
     ]
@@ -90,13 +92,13 @@ def _starter_and_solution(step: Exercise) -> Findings:
 
 
 def _mutant(step: Exercise, name: str, text: str) -> str:
-    """Checks that the reader's check rejects this mutant and produces a trace to display."""
+    """Checks that raftcheck, without the probes, rejects this mutant with a run to display."""
     with _node(text, step.step) as (program, out):
-        if step_check.run_schedules(step, [program], out).passed:
-            return f"this mistake passes: {name}"
-        trace = out / "trace.json"
-        if not trace.exists() or not json.loads(trace.read_text("utf-8"))["story"]:
-            return f"this mistake fails without a picture: {name}"
+        found = step_check.run_schedules(step, [program], out)
+    if not isinstance(found, step_failures.Failure):
+        return "\n".join([f"this mistake has no failed run: {name}", *found])
+    if evening_rules.WIRE_WORDS.search(report := "\n".join(found.report())):
+        return f"this mistake is explained in terms of the protocol: {name}\n{report}"
     return ""
 
 

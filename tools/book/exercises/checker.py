@@ -59,12 +59,16 @@ def _reject_build(name: str) -> Message:
     )
 
 
-def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
-    """Sends a request to the checker, and calls `build` for each program that the checker needs."""
+def require_node() -> None:
     if not shutil.which("node"):
         raise Refusal(
             "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"
         )
+
+
+def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
+    """Sends a request to the checker, and calls `build` for each program that the checker needs."""
+    require_node()
     with process.talk(["node", SCRIPT]) as child:
         response = child.ask(request)
         while response and "build" in response:

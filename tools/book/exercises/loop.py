@@ -202,7 +202,7 @@ def _debug_step(exercise: Exercise, files: dict[str, str], only: str, for_editor
         verdict = judge.judge(exercise, files, exercise.workspace, only=only)
         step.ok = verdict.passed
     _lines(verdict.lines)
-    if not (inputs := step_check.failed_inputs(verdict)):
+    if not (inputs := step_check.failed_inputs(exercise)):
         return verdict.passed
     terminal.line(
         "\nReplaying that node's inputs in gdb. To stop in a function, enter `break "

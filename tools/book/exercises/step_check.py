@@ -1,10 +1,9 @@
-"""Checks a step of the tutorial. raftcheck runs random schedules against the reader's node, and
-then saved schedules that cover rare situations."""
+"""Checks a step of the tutorial. Probes look for each rule that the pages state. raftcheck then
+runs random schedules against the reader's node, and saved schedules that cover rare situations."""
 
 from __future__ import annotations
 
 import re
-import shlex
 import shutil
 import tempfile
 from collections.abc import Iterator, Sequence
@@ -13,8 +12,8 @@ from pathlib import Path
 
 from book.common import process, sources, terminal
 from book.common.paths import shown
-from book.exercises import backtrace, step_programs, steps
-from book.exercises.checker import Verdict, send_request
+from book.exercises import backtrace, step_failures, step_programs, steps
+from book.exercises.checker import Verdict
 from book.exercises.model import Exercise
 from book.raftcheck import program
 from book.setup import versions
@@ -23,10 +22,10 @@ from weave.digests import digest
 # The folder in the reader's workspace for the compiled node and the files of a failed run.
 OUT = "last-check"
 TIMEOUT = 300  # seconds for one call of raftcheck
-# Prefixes of the lines in which raftcheck names the files that it wrote.
-FILES = ("Watch:", "Replay:", "Debug:")
-CRASHED = "was ended by signal"  # the text with which raftcheck reports a crashed node
-INPUTS = ("exercises/evening", "tools/raftcheck", "tools/judge")
+INPUTS = (
+    *("exercises/evening", "tools/raftcheck", "tools/judge", "tools/drawing"),
+    *(f"tools/site/play/{folder}" for folder in ("evening", "js/evening", "js/animation")),
+)
 
 
 def prepare() -> None:
@@ -46,42 +45,26 @@ def judge(exercise: Exercise, text: str, out_dir: Path | None = None) -> Verdict
         built = step_programs.build(folder, exercise.step)
         if not built.ok:
             return compile_failure(built, out_dir)
-        result = run_schedules(
-            exercise, [shown(folder / step_programs.PROGRAM)], folder, bool(out_dir)
-        )
-        if CRASHED in result.text() and (number := _crashing_line(folder)):
-            code = text.split("\n")[number - 1].strip()
-            result.lines[:0] = [
-                f"✗ the node crashed at {_name(out_dir)}:{number}",
-                f"    {code}",
-                "",
-            ]
-        return result
+        node = [str(folder / step_programs.PROGRAM)]
+        found = _first_failure(exercise, node, folder, preload=backtrace.library())
+        if not isinstance(found, step_failures.Failure):
+            return _verdict(exercise, found)
+        lines = [*found.report(_name(out_dir), text), ""]
+        if out_dir:
+            found.save(folder)
+            lines.append(f"Watch:   {shown(folder / step_failures.PAGE)}")
+            lines.append(f"Debug:   ./book check {exercise.id} --gdb")
+        return _verdict(exercise, lines)
 
 
 def _name(out_dir: Path | None) -> str:
     return shown(out_dir / steps.SOURCE) if out_dir else steps.SOURCE
 
 
-def failed_inputs(result: Verdict) -> str:
-    """The file with the inputs of the node that broke a rule; empty if raftcheck saved none."""
-    found = re.search(
-        r"^Debug: +run your node with (.+) as its standard", result.text(), re.MULTILINE
-    )
-    return shlex.split(found[1])[0] if found else ""
-
-
-def _crashing_line(folder: Path) -> int:
-    """Feeds the node the inputs that raftcheck saved. Returns the line of raft.cpp, or 0."""
-    node = folder / step_programs.PROGRAM
-    for inputs in sorted(folder.glob("*.jsonl")):
-        command = ["sh", "-c", 'LD_PRELOAD="$0" exec "$1" <"$2" >/dev/null']
-        done = process.run([*command, backtrace.library(), node, inputs], timeout=20)
-        if frames := re.search(r"^crashed at (.+)$", done.output, re.MULTILINE):
-            locations = process.run(["addr2line", "-s", "-e", node, *frames[1].split()]).output
-            found = re.search(rf"^{re.escape(steps.SOURCE)}:(\d+)", locations, re.MULTILINE)
-            return int(found[1]) if found else 0
-    return 0
+def failed_inputs(exercise: Exercise) -> str:
+    """The file with the inputs of the node that failed the last check; empty if there is none."""
+    file = exercise.workspace / OUT / step_failures.INPUTS
+    return shown(file) if file.exists() else ""
 
 
 def compile_failure(built: process.Done, out_dir: Path | None = None) -> Verdict:
@@ -90,28 +73,47 @@ def compile_failure(built: process.Done, out_dir: Path | None = None) -> Verdict
         return Verdict(False, ["✗ the compiler did not finish in time"], broken=True)
     name = _name(out_dir)
     report = re.sub(rf"(?m)^(?:\./)?{re.escape(steps.SOURCE)}(?=:)", lambda _: name, built.output)
-    errors = send_request({"way": "errors", "said": report}).lines
+    errors = step_failures.compile_errors(report)
     return Verdict(False, ["✗ it does not compile", *(f"    {e}" for e in errors)], broken=True)
 
 
+def judge_node(exercise: Exercise, node: Sequence[str], out: Path, jobs: int = 0) -> Verdict:
+    """Checks a compiled node, which is only ever run through the command `node`."""
+    found = _first_failure(exercise, node, out, jobs)
+    return _verdict(exercise, found.report() if isinstance(found, step_failures.Failure) else found)
+
+
+def _first_failure(
+    exercise: Exercise, node: Sequence[str], out: Path, jobs: int = 0, preload: str = ""
+) -> step_failures.Failure | list[str]:
+    [failure] = step_failures.probe(exercise.step, [[*node, *steps.features(exercise)]], preload)
+    return failure or run_schedules(exercise, node, out, jobs, preload)
+
+
 def run_schedules(
-    exercise: Exercise, node: Sequence[str], out: Path, keep_files: bool = False, jobs: int = 0
-) -> Verdict:
-    """Runs raftcheck on the command `node` until something fails. The verdict refers to the files
-    in `out` only if `keep_files` is true."""
+    exercise: Exercise, node: Sequence[str], out: Path, jobs: int = 0, preload: str = ""
+) -> step_failures.Failure | list[str]:
+    """Runs raftcheck on the command `node`. Returns the first failed run, or the lines that say why
+    raftcheck could not finish, or no lines if the node passes."""
     options = ["--jobs", str(jobs)] if jobs else []
-    milestone = steps.milestone(exercise)
+    command = [*node, *steps.features(exercise)]
     for test in _tests(exercise):
-        done = raftcheck([*test, *options], [*node, *steps.features(exercise)], out)
-        if not done.ok:
-            lines = done.output.rstrip().splitlines()
-            # raftcheck recommends a chapter, but the step's page is the place to look.
-            omitted = ("Read:", *(() if keep_files else FILES))
-            report = [line for line in lines if not line.startswith(omitted)]
-            report.append(f"Rules:   {steps.page_of(exercise)} in the book")
-            if done.timed_out:
-                report = [f"✗ raftcheck did not finish in {TIMEOUT} s; the node is too slow"]
-            return Verdict(False, report, parts={milestone: False})
+        done = raftcheck([*test, *options], command, out)
+        if done.timed_out:
+            return [f"✗ raftcheck did not finish in {TIMEOUT} s; the node is too slow"]
+        if done.ok:
+            continue
+        if (out / "trace.json").exists():
+            return step_failures.retell(out, command, preload)
+        return ["✗ raftcheck could not test the node", *done.output.splitlines()]
+    return []
+
+
+def _verdict(exercise: Exercise, failure: list[str]) -> Verdict:
+    milestone = steps.milestone(exercise)
+    if failure:
+        lines = [*failure, f"Rules:   {steps.page_of(exercise)} in the book"]
+        return Verdict(False, lines, parts={milestone: False})
     count = exercise.runs + len(steps.schedules(exercise))
     passed = f"✓ milestone {milestone}: your node passed all {count} runs"
     return Verdict(True, [passed], parts={milestone: True})

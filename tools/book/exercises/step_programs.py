@@ -41,13 +41,14 @@ def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
     """Builds PROGRAM in a folder that `write_sources` has filled. `sandbox` precedes the
     command."""
     objects = sorted(str(path.relative_to(folder)) for path in folder.glob("glue/*.o"))
-    options = [*FLAGS, *steps.WARNINGS, "-g", f"-DSTEP={step}", "-I."]
+    # With DWARF 5 from clang, addr2line 2.40 can name bind.cpp for a line of raft.cpp.
+    options = [*FLAGS, *steps.WARNINGS, "-gdwarf-4", f"-DSTEP={step}", "-I."]
     command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
     return process.run(command, cwd=folder, timeout=COMPILE_TIMEOUT)
 
 
 def _object_of(source: Path) -> Path:
-    """Returns the cached object file of a glue source. It is optimised, because parsing JSON takes
+    """Returns the cached object file of a glue source. It is optimised, because the protocol takes
     most of a node's time."""
     inputs = [source, steps.STEPS_DIR / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
     version = digest(digest_of_files(inputs, steps.STEPS_DIR), compiler(), *FLAGS)[:16]

@@ -1,7 +1,7 @@
 """A submission's answer to a step of the tutorial.
 
-The compiler and every node run in the sandbox. raftcheck runs outside it, so a node cannot
-influence its verdict except through the protocol.
+The compiler and every node run in the sandbox. The probes and raftcheck run outside it, so a node
+cannot influence their verdict except through the protocol.
 """
 
 from __future__ import annotations
@@ -39,4 +39,4 @@ def check_answer(
     program.chmod(0o755)
     inside = SANDBOX_DIR / program.name if sandbox.uses_bubblewrap else program
     node = [*sandbox.command([Mount(program, inside)], "/tmp", NODE), str(inside)]
-    return step_check.run_schedules(exercise, node, scratch / "out", jobs=JOBS)
+    return step_check.judge_node(exercise, node, scratch / "out", jobs=JOBS)

@@ -40,13 +40,15 @@ COUNTED = (
     *("-fsanitize-coverage-type=3", "-fsanitize-coverage-trace-pc"),
     *("-fsanitize-coverage-no-prune", "-fno-finite-loops"),
 )
+# With line tables, a crash also names the reader's line.
+LINE_TABLES = ("-debug-info-kind=line-tables-only", "-dwarf-version=4")
 MAX_MEMORY_BYTES = 128 << 20  # of one node
 MANIFEST = {
     "sources": ["code/unit.cpp"],
     "pch": "std",
     "runs": "steps",
-    "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED],
-    "link": [f"--max-memory={MAX_MEMORY_BYTES}"],
+    "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED, *LINE_TABLES],
+    "link": [f"--max-memory={MAX_MEMORY_BYTES}", "--keep-section=.debug_line"],
     "programs": [{"name": "", "objects": ["strings.o", "node.o"], "headers": {}}],
 }
 

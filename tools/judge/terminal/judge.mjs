@@ -14,7 +14,6 @@ import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { judge, survivors } from "../code.js";
 import { compose, runProgram } from "../compose.js";
-import { compiler } from "../explain.js";
 import { hidden, predict } from "../predict.js";
 import { Unbalanced, carried, solved } from "../steps.js";
 import { PATIENT } from "../tests.js";
@@ -32,7 +31,6 @@ const WAYS = {
   perform: async ({ files }) => runProgram((await build("")).program, files),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
-  errors: ({ said }) => ({ passed: false, lines: compiler(said) }),
   carry: ({ exercise, texts }) => edited(() => carried(exercise, (id) => texts[id])),
   solve: ({ exercise, text }) => edited(() => solved(text, exercise.step)),
 };

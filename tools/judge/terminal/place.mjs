@@ -30,18 +30,24 @@ const TEST = "exercise/exercise.cpp";
  * the program; a line of the files `edited` is preferred to a line of the test.
  */
 export function explained({ said, fell }, path, edited = []) {
-  const addresses = [...said.matchAll(ADDRESSES)].at(-1)?.[1].trim().split(" ");
-  const rest = said.replace(ADDRESSES, "\n");
-  if (!fell) return { said: rest.replace(NULL_POINTER, "\n"), fell };
-  const frames = addresses ? framesAt(path, addresses) : [];
-  const [reason = fell, report = NULL_POINTER] = reasonOf(rest, frames);
+  if (!fell) return { said: said.replace(ADDRESSES, "\n").replace(NULL_POINTER, "\n"), fell };
+  const { said: rest, reason = fell, frames } = crashIn(said, path);
   const lineIn = (files) => frames.findIndex(({ file }) => files.includes(file));
   const own = lineIn(edited);
   const frame = frames[own] ?? frames[lineIn([TEST])];
   const calls = frames.slice(Math.max(own, 0)).map(({ name }) => name);
   // The build directory's names for the files; code.js replaces them with the reader's.
   const line = frame ? `, at ../${frame.file}:${frame.line}` : "";
-  return { said: rest.replace(report, ""), fell: describeCrash(reason, calls) + line };
+  return { said: rest, fell: describeCrash(reason, calls) + line };
+}
+
+/** {said, reason, frames} of a program that crashed. Without its `path`, there are no frames. */
+export function crashIn(output, path) {
+  const addresses = [...output.matchAll(ADDRESSES)].at(-1)?.[1].trim().split(" ");
+  const rest = output.replace(ADDRESSES, "\n");
+  const frames = addresses && path ? framesAt(path, addresses) : [];
+  const [reason, report = NULL_POINTER] = reasonOf(rest, frames);
+  return { said: rest.replace(report, ""), reason, frames };
 }
 
 /** [the reason, the text that reported it], if more is known than the signal. */
@@ -58,7 +64,7 @@ function reasonOf(output, frames) {
   return [first(THROWERS, frames.map(({ name }) => name).join("\n"))];
 }
 
-/** Each call's {name, file, line}; `file` is a path from the root of the tree, if it is known. */
+/** Each call's {name, location, file, line}; `file` is a path from the tree's root, if known. */
 function framesAt(path, addresses) {
   let lines;
   try {
@@ -72,6 +78,6 @@ function framesAt(path, addresses) {
   return addresses.map((_, i) => {
     const location = posix.normalize(lines[2 * i + 1] ?? "");
     const [, file, line] = /^(?:.*\/)?((?:code|exercise)\/[^:]+):([1-9]\d*)/.exec(location) ?? [];
-    return { name: lines[2 * i] ?? "??", file, line };
+    return { name: lines[2 * i] ?? "??", location, file, line };
   });
 }

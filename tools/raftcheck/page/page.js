@@ -40,8 +40,9 @@ function reading({ title, url }) {
   return make("p", {}, "The chapter “", name, "” of Raft, Step by Step explains this rule.");
 }
 
-function nextSteps({ failure, events }) {
+function nextSteps({ failure, events, lanes }) {
   const { advice, chapter, replay } = failure ?? {};
+  const isAlone = lanes.filter(({ kind }) => kind === "node").length === 1;
   const hasReports = events.some(({ kind }) => kind === "state");
   const section = (heading, ...parts) =>
     parts.some(Boolean) ? make("section", {}, make("h2", {}, heading), ...parts) : null;
@@ -52,7 +53,7 @@ function nextSteps({ failure, events }) {
       "Where to look",
       paragraph("", advice),
       chapter ? reading(chapter) : null,
-      paragraph("", hasReports ? "" : NO_REPORTS),
+      paragraph("", hasReports || isAlone ? "" : NO_REPORTS),
     ),
     section("Replay this run", replay ? command(replay) : null),
   );

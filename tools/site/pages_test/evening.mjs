@@ -129,7 +129,7 @@ await check("an endless loop and a crash get a run, and the reader's text stays"
   const found = [];
   for (const [code, description] of [
     ["while (true) {}", "endless loop, in Raft::becomeLeader"],
-    ["currentTerm = log[9].term;", "index out of bounds, in Raft::becomeLeader"],
+    ["currentTerm = log[9].term;", "index is out of range, in Raft::becomeLeader"],
   ]) {
     await it.write(solution.replace("void becomeLeader() {", `$& ${code}`));
     await press("Check");

@@ -136,7 +136,7 @@ await check("firefox: the tutorial survives an endless loop and a crash", async 
   const found = [];
   for (const [code, description] of [
     ["while (true) {}", "endless loop, in Raft::becomeLeader"],
-    ["role = Role(host.peers[9]);", "index out of bounds, in Raft::becomeLeader"],
+    ["role = Role(host.peers[9]);", "index is out of range, in Raft::becomeLeader"],
   ]) {
     await it.write(solution.replace("void becomeLeader() {", `$& ${code}`));
     await it.check();

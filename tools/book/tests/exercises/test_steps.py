@@ -146,7 +146,7 @@ def test_a_crash_names_the_readers_line(practice):
     text = steps.solution(1).replace("    data[request.key] = request.value;\n", f"{fault}\n", 1)
     result = judge.judge(STORE, {steps.SOURCE: text}, STORE.workspace)
     line = next(n for n, code in enumerate(text.splitlines(), 1) if fault in code)
-    assert result.lines[:2] == [f"✗ the node crashed at {file(STORE)}:{line}", f"    {fault}"]
+    assert result.lines[:2] == [f"✗ Your code crashed at {file(STORE)}:{line}", f"    {fault}"]
 
 
 @pytest.mark.skipif(not shutil.which("gdb"), reason="gdb is not installed")

@@ -36,6 +36,7 @@ def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> li
         file,
         script_dir / "still_run.mjs",
         *(script_dir / "js" / "animation").glob("*.js"),
+        *(script_dir / "js" / "evening").glob("*.js"),
     ):
         env.note_dependency(str(source))
     try:
@@ -56,7 +57,7 @@ def figure(directive: SphinxDirective, path: Path, alt: str, caption: str) -> li
     title = words(directive.state, caption, directive.lineno, "caption of a recorded run")
     origin = raw(f' <span class="from-run">{_("Drawn from a run of the code.")}</span>')
     figcaption = make("figcaption", make("span", *title, class_="scene-title"), origin)
-    body = raw(_element(trace, description, **json.loads(drawn.stdout)))
+    body = raw(_element(description=description, **json.loads(drawn.stdout)))
     return [make("figure", body, figcaption, class_="scene recorded-run", id=ident)]
 
 

@@ -13,8 +13,9 @@ const TOKEN = /"(?:[^"\\]|\\.)*":?|,/g;
 const readable = (json) =>
   json.replace(TOKEN, (token) => token.replace(/^"(\w+)":$/, "$1:").replace(/[:,]$/, "$& "));
 
-/** A message's type in bold, followed by its other fields. */
-function contents({ text, body = "" }) {
+/** A message's type in bold, followed by its other fields, unless the trace has `words` for it. */
+function contents({ text, body = "", words }) {
+  if (words) return [words];
   const type = `"type":${JSON.stringify(text)}`;
   const others = body.replace(`{${type},`, "{").replace(`,${type}`, "").replace(`{${type}}`, "");
   return [make("b", {}, text), " ", readable(others).replace(/^\{(.*)\}$/s, "$1")];

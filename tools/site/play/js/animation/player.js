@@ -66,7 +66,7 @@ export class TracePlayer {
     this.screen = new Screen(this.cluster);
     this.chart = this.#region("run-chart", _("Message chart"));
     this.details = this.#region("run-details", _("Details of this step"));
-    this.failure = make("p", { class: "run-failure", lang: "en" }, failure?.detail ?? "");
+    this.failure = make("p", { class: "run-failure" }, failure?.detail ?? "");
     this.failure.hidden = !showsFailure || !failure;
     const folded = (words, box) =>
       isCompact ? make("details", { class: "run-fold" }, make("summary", {}, words), box) : box;

@@ -4,9 +4,9 @@
 import { _ } from "../../../../drawing/language.js";
 import { letterOf } from "./view.js";
 
-const NOT_LEADER = 11;
-const NO_SUCH_KEY = 20;
-const WRONG_VALUE = 22;
+export const NOT_LEADER = 11;
+export const NO_SUCH_KEY = 20;
+export const WRONG_VALUE = 22;
 const REQUEST_FIELDS = ["type", "msg_id", "key", "value", "from", "to"];
 
 function parsed(body) {
@@ -28,7 +28,7 @@ function operation({ type, key, value, from, to }, text) {
 }
 
 /** {words, isResult}. Only a result tells the client what has happened to its request. */
-function answer({ type, value, code }, text) {
+export function answer({ type, value, code }, text) {
   if (type === "read_ok")
     return { words: _("value {value}", { value: shown(value) }), isResult: true };
   if (type !== "error")

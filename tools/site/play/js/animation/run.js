@@ -114,7 +114,7 @@ export class Run {
   }
 
   #send(event, step) {
-    const { id, lane: from, to, text = "", body } = event;
+    const { id, lane: from, to, text = "", body, words } = event;
     const { number, time } = step;
     const message = {
       id,
@@ -122,6 +122,7 @@ export class Run {
       to,
       text: translateText(text),
       body,
+      words,
       time,
       sent: number,
       arrivals: [],

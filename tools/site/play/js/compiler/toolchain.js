@@ -99,6 +99,9 @@ export class Toolchain {
   async link(objects, program, ...more) {
     this.root.remove(program);
     const stack = "--export-if-defined=__stack_pointer"; // for stacks.js
-    return this.run(["wasm-ld", ...LINK, stack, ...more, ...objects, ...LIBRARIES, "-o", program]);
+    // --strip-all removes line tables in spite of --keep-section.
+    const keepsLines = more.includes("--keep-section=.debug_line");
+    const flags = LINK.filter((flag) => !keepsLines || flag !== "--strip-all");
+    return this.run(["wasm-ld", ...flags, stack, ...more, ...objects, ...LIBRARIES, "-o", program]);
   }
 }

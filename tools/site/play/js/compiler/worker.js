@@ -3,11 +3,13 @@
 //
 //   {id, what: "ready", pch}            has the compiler, and the header `pch` read
 //   {id, what: "build", pack, files}    from a reader's files to programs: see builder.js
+//   {id, what: "line", ...}             the line of a crash, after a build: see lines.js
 
 import { _, speak } from "../../../../drawing/language.js";
 import { unpack, untar } from "./archive.js";
 import { Builder } from "./builder.js";
 import { Downloads, changing } from "./downloads.js";
+import { lineAt } from "./lines.js";
 import { Store } from "./store.js";
 import { Toolchain } from "./toolchain.js";
 
@@ -67,6 +69,9 @@ const answers = {
     const made = await ready(unpacked.manifest.pch, progress);
     progress({ step: _("Compiling"), done: 0, total: 0 });
     return { ...(await made.build(unpacked, files)), pack: unpacked };
+  },
+  async line(crash) {
+    return { line: await lineAt((await coming).tools, crash) };
   },
 };
 

@@ -1,26 +1,30 @@
-// Shows why a check of the tutorial failed: the explanation, and the run that led to the failure.
+// Shows why a check of the tutorial failed: the explanation, and the run at its failing event.
 
-import { _ } from "../../../../drawing/language.js";
 import { TracePlayer } from "../animation/player.js";
 import { make } from "../dom.js";
+import { eventsOf } from "./retell.js";
 
-/** Fills `box`, whose first child becomes the title. Returns the run's player. */
+/** Fills `box`, whose first child becomes the title, from a retold trace. Returns the player. */
 export function showFailure(box, trace) {
   const { statement, detail, advice } = trace.failure;
-  const paragraph = (name, text) => make("p", { class: name, lang: "en" }, text ?? "");
+  const paragraph = (name, text) => make("p", { class: name }, text);
+  const note = (name, text) => (text ? [make("samp", { class: `run-note ${name}` }, text)] : []);
   const player = new TracePlayer(trace, { isCompact: true, showsFailure: false });
+  const events = eventsOf(player.run);
+  events.forEach(({ received, printed }, number) => {
+    const notes = [...note("", received), ...note("is-printed", printed)];
+    if (number > 0) player.items[number - 1].append(...notes);
+    else player.list.before(...notes);
+  });
+  player.list.closest("details").open = true;
   box.replaceChildren(
     paragraph("bench-title ex-bad", `✗ ${trace.title}`),
     paragraph("bench-detail", detail),
+    paragraph("bench-advice", statement),
+    paragraph("bench-advice", advice),
+    ...note("is-printed", events.at(-1).printed),
     player.element,
-    make(
-      "details",
-      { class: "run-fold" },
-      make("summary", {}, _("The rule, and what usually breaks it")),
-      paragraph("", statement),
-      paragraph("", advice),
-    ),
   );
-  player.play();
+  player.go(player.run.last.number);
   return player;
 }

@@ -2,27 +2,30 @@
 // tools/site/play/evening/node.cpp. A crash or an endless loop ends the step, not the caller.
 
 import { _ } from "../../../../drawing/language.js";
-import { describeCrash } from "../../../../judge/place.js";
 import { describeTrap, callsIn } from "../compiler/traps.js";
+import { crashed, endless, misuseIn, withoutMisuse } from "./accidents.js";
 import { Exit, instantiate } from "./instance.js";
 
 /** Bytes of one step's printed text: what is kept, and what counts as an endless loop. */
 const MAX_KEPT_BYTES = 4000;
 const ENDLESS_OUTPUT_BYTES = 1 << 20;
+const MAX_REASON_BYTES = 500;
 const NOTHING = new Uint8Array();
 /** How the standard library reports a violated precondition, such as an index out of range. */
-const ASSERTION = /^.*: (?:libc\+\+ Hardening )?assertion .* failed: (.*)\n*/m;
+const ASSERTION = /\/usr\/\S*: (?:libc\+\+ Hardening )?assertion .* failed: (.*)\n*/m;
+/** The innermost function of the reader in a stack trace, and its offset in the module. */
+const OWN_CALL = /^(?:\s*at )?(?:program\.wasm\.)?Raft::.*:(0x[0-9a-f]+)/m;
 
 class Endless extends Error {}
 
 export class ReaderNode {
   #exports;
   #printedBytes = 0;
+  #lastPrinted = ""; // the reason for a crash is printed last
 
-  /** What the last step printed, and why it ended early; both may be empty. */
+  /** What the last step printed, and why it ended early, if it did: see accidents.js. */
   printed = "";
-  accident = "";
-  isEndless = false;
+  accident;
 
   constructor(module, features) {
     Object.assign(this, { module, features, decoder: new TextDecoder() });
@@ -35,7 +38,8 @@ export class ReaderNode {
 
   /** Takes a line of the protocol, and returns the node's lines. Both are bytes of UTF-8. */
   step(line) {
-    this.printed = this.accident = "";
+    this.printed = this.#lastPrinted = "";
+    this.accident = undefined;
     this.#printedBytes = 0;
     try {
       if (!this.#exports) this.#start();
@@ -43,22 +47,22 @@ export class ReaderNode {
       const size = this.#exports.step();
       return new Uint8Array(this.#exports.memory.buffer, this.#exports.output(), size);
     } catch (error) {
-      this.isEndless = error instanceof Endless;
-      this.accident = this.#explain(error);
+      this.accident = { ...this.#explain(error), offset: Number(OWN_CALL.exec(error.stack)?.[1]) };
       this.restart();
       return NOTHING;
     }
   }
 
   #start() {
-    const endless = () => {
+    const stop = () => {
       throw new Endless();
     };
-    this.#exports = instantiate(this.module, { endless }, (bytes) => {
-      if (this.#printedBytes < MAX_KEPT_BYTES)
-        this.printed += this.decoder.decode(bytes.subarray(0, MAX_KEPT_BYTES), { stream: true });
+    this.#exports = instantiate(this.module, { endless: stop }, (bytes) => {
+      const text = this.decoder.decode(bytes.subarray(0, MAX_KEPT_BYTES), { stream: true });
+      if (this.#printedBytes < MAX_KEPT_BYTES) this.printed += text;
+      this.#lastPrinted = this.#lastPrinted.slice(-MAX_REASON_BYTES) + text;
       this.#printedBytes += bytes.length;
-      if (this.#printedBytes > ENDLESS_OUTPUT_BYTES) endless();
+      if (this.#printedBytes > ENDLESS_OUTPUT_BYTES) stop();
     });
     for (const feature of this.features) {
       this.#write(new TextEncoder().encode(feature));
@@ -71,16 +75,14 @@ export class ReaderNode {
     new Uint8Array(this.#exports.memory.buffer).set(bytes, address);
   }
 
-  /** Continues a sentence that starts with the node's name. */
   #explain(error) {
     const calls = callsIn(error.stack).filter((name) => /^Raft::/.test(name));
-    if (error instanceof Endless)
-      return describeCrash(_("is in an endless loop"), calls.slice(0, 1));
-    if (error instanceof Exit) return describeCrash(_("called exit"), calls);
-    const [, violated] = ASSERTION.exec(this.printed) ?? [];
-    this.printed = this.printed.replace(ASSERTION, "");
-    return _("crashed: {why}", {
-      why: describeCrash(violated ?? describeTrap(error.message), calls),
-    });
+    if (error instanceof Endless) return endless(calls);
+    if (error instanceof Exit) return crashed(_("called exit"), calls);
+    this.printed = withoutMisuse(this.printed).replace(ASSERTION, "");
+    const [, violated] = ASSERTION.exec(this.#lastPrinted) ?? [];
+    return (
+      misuseIn(this.#lastPrinted, calls) ?? crashed(violated ?? describeTrap(error.message), calls)
+    );
   }
 }

@@ -1,8 +1,9 @@
 // Checks a step of "Raft in an evening": compiles the reader's file, and runs raftcheck on it.
 
 import { _, ngettext } from "../../../../drawing/language.js";
-import { compiler, diagnostics } from "../../../../judge/explain.js";
+import { diagnostics } from "../../../../judge/explain.js";
 import { CompilerReferee } from "../compiler/referee.js";
+import { compileErrors } from "./compile_errors.js";
 import { Sandbox, Silent } from "./sandbox.js";
 
 export const SOURCE = "raft.cpp";
@@ -51,7 +52,10 @@ export class StepReferee extends CompilerReferee {
     const marks = diagnostics(output).filter(({ file }) => file === SOURCE);
     const failed = (lines, more) => ({ passed: false, lines, diagnostics: marks, ...more });
     if (!built.programs)
-      return failed([`✗ ${_("{file} does not compile", { file: SOURCE })}`, ...compiler(output)]);
+      return failed([
+        `✗ ${_("{file} does not compile", { file: SOURCE })}`,
+        ...compileErrors(output),
+      ]);
     const [{ bytes: program }] = built.programs;
     const tester = built.pack.files.get("tester.wasm");
     try {
@@ -59,7 +63,7 @@ export class StepReferee extends CompilerReferee {
         { what: "check", tester, program, step },
         (status) => onProgress(describe(status)),
       );
-      if (trace) return failed([], { trace });
+      if (trace) return failed(await this.#place(trace, program, files[SOURCE]), { trace });
       const count = step.schedules.length + step.runs;
       const line = _("Your node passed all {count} runs.", { count });
       return { passed: true, lines: [`✓ ${line}`], diagnostics: marks, program };
@@ -69,6 +73,17 @@ export class StepReferee extends CompilerReferee {
     } finally {
       this.#sandbox.stop();
     }
+  }
+
+  /** The lines that say where the reader's code stopped. The report links them to the editor. */
+  async #place({ title, failure }, program, text) {
+    const offset = failure.accident?.offset;
+    if (!offset) return [];
+    const order = { what: "line", program, offset, file: SOURCE };
+    const { line } = await this.compiler.ask(order, () => {}, this);
+    return line
+      ? [`✗ ${SOURCE}:${line}: ${title}`, `    ${text.split("\n")[line - 1]?.trim()}`]
+      : [];
   }
 
   cancel() {

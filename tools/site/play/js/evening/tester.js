@@ -1,9 +1,11 @@
-// Runs raftcheck's core (tools/site/play/evening/tester.cpp) against the reader's nodes.
+// Runs the probes, and then raftcheck's core (tools/site/play/evening/tester.cpp), against the
+// reader's nodes.
 
 import { instantiate } from "./instance.js";
 import { ReaderNode } from "./node.js";
+import { NODES, probe } from "./probes/probe.js";
+import { retold } from "./retell.js";
 
-const NODES = 5;
 /** In the order of `Text` and `StepEnd` in tester.cpp. */
 const TEXTS = ["argument", "output", "accident", "printed"];
 const [DONE, CRASHED, ENDLESS] = [0, 1, 2];
@@ -15,11 +17,19 @@ const NOTHING = new Uint8Array();
 const bytesOf = (text) => (text ? encoder.encode(text) : NOTHING);
 
 /**
- * Runs the step's seeds, and then replays its saved schedules. Returns the trace of the first
- * failure, or undefined. `progress` gets {done, total}, or {events} while a failure is shrunk.
+ * Returns the trace of the first failure in the tutorial's words, or undefined. `progress` gets
+ * {done, total}, or {events} while a failure is shrunk.
  */
-export function findFailure(tester, program, { milestone, features, schedules, runs }, progress) {
-  const nodes = Array.from({ length: NODES }, () => new ReaderNode(program, features));
+export async function findFailure(tester, program, step, progress) {
+  const nodes = Array.from({ length: NODES }, () => new ReaderNode(program, step.features));
+  const trace = (await probe(nodes, step.number)) ?? runSchedules(tester, nodes, step, progress);
+  return trace && retold(trace);
+}
+
+/** Runs the step's seeds, and then replays its saved schedules. */
+function runSchedules(tester, nodes, { milestone, schedules, runs }, progress) {
+  for (const node of nodes) node.restart();
+  const accidents = {}; // the latest of each node
   const texts = {};
   const memory = (address, size) => new Uint8Array(core.memory.buffer, address, size);
   let trace;
@@ -31,10 +41,11 @@ export function findFailure(tester, program, { milestone, features, schedules, r
     step(index, address, size) {
       const node = nodes[index];
       texts.output = node.step(memory(address, size));
-      texts.accident = bytesOf(node.accident);
+      texts.accident = bytesOf(node.accident?.words);
       texts.printed = bytesOf(node.printed);
       if (!node.accident) return DONE;
-      return node.isEndless ? ENDLESS : CRASHED;
+      accidents[`n${index}`] = node.accident;
+      return node.accident.kind === "endless" ? ENDLESS : CRASHED;
     },
     shrinking(events) {
       progress({ events });
@@ -43,6 +54,8 @@ export function findFailure(tester, program, { milestone, features, schedules, r
     },
     failed(address, size) {
       trace = JSON.parse(new TextDecoder().decode(memory(address, size)));
+      const { failure } = trace;
+      if (failure.rule === "protocol") failure.accident = accidents[failure.nodes[0]];
     },
   };
   const core = instantiate(tester, page, (bytes) => console.error(new TextDecoder().decode(bytes)));

@@ -22,7 +22,7 @@ const takeUpdate = () => {
 const ANSWERS = {
   async check({ tester, program, step }) {
     const modules = await Promise.all([tester, program].map((each) => WebAssembly.compile(each)));
-    return { trace: findFailure(...modules, step, (progress) => postMessage({ progress })) };
+    return { trace: await findFailure(...modules, step, (progress) => postMessage({ progress })) };
   },
   async begin({ program, features, size }) {
     const module = await WebAssembly.compile(program);

@@ -5,6 +5,7 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { gunzipSync } from "node:zlib";
 import { unpack } from "../../js/compiler/archive.js";
+import { lineAt } from "../../js/compiler/lines.js";
 import { LiveRun } from "../../js/evening/live_run.js";
 import { Network } from "../../js/evening/network.js";
 import { ReaderNode } from "../../js/evening/node.js";
@@ -20,12 +21,13 @@ const tester = new WebAssembly.Module(pack.files.get("tester.wasm"));
 const compiler = await builder(FOLDER);
 Error.stackTraceLimit = 64;
 
-async function compiled(text, step) {
+async function built(text, step) {
   const { said, programs } = await compiler.build(pack, sourcesOf(text, step));
   assert.ok(programs, said);
-  return new WebAssembly.Module(programs[0].bytes);
+  return programs[0].bytes;
 }
 
+const compiled = async (text, step) => new WebAssembly.Module(await built(text, step));
 const failureOf = async (text, step) =>
   findFailure(tester, await compiled(text, step), step, () => {});
 
@@ -37,27 +39,39 @@ for (const { id, files, step, mutants } of STEPS) {
   for (const [name, text] of Object.entries(mutants))
     test(`${id}: the mistake "${name}" fails with a run to play`, async () => {
       const trace = await failureOf(text, step);
-      assert.ok(trace?.story.length);
-      // A wrong index may crash the reader's function; any other protocol error is the glue's.
-      const { rule, detail } = trace.failure;
-      if (rule === "protocol") assert.match(detail, /index out of bounds, in Raft::/);
+      assert.ok(trace?.events.length);
+      assert.notEqual(trace.failure.rule, "protocol");
     });
 }
 
 const ACCIDENTS = {
-  "while (true) {}": /is in an endless loop, in Raft::startElection/,
-  'for (;;) std::printf("again and again\\n");': /is in an endless loop, in Raft::startElection/,
-  "currentTerm = log[7].term;": /crashed: vector\[\] index out of bounds, in Raft::startElection/,
-  "startElection(); log.pop_back();": /crashed: stack overflow, in Raft::startElection/,
-  "for (;;) log.resize(2 * log.size());": /crashed: .*, in Raft::startElection/,
+  "while (true) {}": /an endless loop, in Raft::startElection/,
+  'for (;;) std::printf("again and again\\n");': /an endless loop, in Raft::startElection/,
+  "currentTerm = log[7].term;": /an index is out of range, in Raft::startElection/,
+  // No probe reaches this term, so raftcheck finds the crash.
+  "if (currentTerm > 6) currentTerm = log[999].term;": /out of range, in Raft::startElection/,
+  "host.send(kNobody, RequestVote{});": /the receiver -1, .*, in Raft::startElection/,
+  "startElection(); log.pop_back();": /stack overflow, in Raft::startElection/,
+  "for (;;) log.resize(2 * log.size());": /, in Raft::startElection/,
 };
 for (const [code, description] of Object.entries(ACCIDENTS))
-  test(`${code} ends the step, and the failure names the function`, async () => {
+  test(`${code} ends the step, and the failure names the function and the line`, async () => {
     const text = FINISHED.solution.replace(
       "void startElection() {",
       `$& if (host.id == 1) { ${code} }`,
     );
-    assert.match((await failureOf(text, FINISHED)).failure.detail, description);
+    const program = await built(text, FINISHED);
+    const { failure } = await findFailure(
+      tester,
+      new WebAssembly.Module(program),
+      FINISHED,
+      () => {},
+    );
+    assert.match(failure.detail, description);
+    const line = await lineAt(compiler.tools, { program, ...failure.accident, file: SOURCE });
+    // An overflow can come before a function's first line.
+    if (!failure.detail.includes("overflow"))
+      assert.equal(line, text.split("\n").findIndex((each) => each.includes(code)) + 1);
   });
 
 test("in the live cluster, a write survives its leader's crash and a partition", async () => {
