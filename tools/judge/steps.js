@@ -1,11 +1,13 @@
-// Carries a reader's raft.cpp from one step of "Raft in an evening" to the next, in the page and
-// in the terminal.
+// Finds and edits the functions in a reader's raft.cpp of "Raft in an evening".
 //
-// A `step` is {section, functions}, as tools/book/exercises/steps.py derives it: the members that
-// the step adds to `struct Raft`, with empty bodies, and the book's version of each function that
-// the step asks for, by name. Nothing else in the reader's file is ever changed.
+// A `step` has {section, functions, markers}, as tools/book/exercises/steps.py derives them: the
+// members that the step adds to `struct Raft`, with empty bodies; the book's version of each
+// function that the step asks for; and a comment for each function that the step only extends.
 
 import { _ } from "../drawing/language.js";
+import { squeezed } from "./merge.js";
+
+const MARKER = /^[ \t]*\/\/ TODO(?:, step \d+: extend this function\.)? *\n/gm;
 
 // Comments, literals and preprocessor lines, in which a brace or a name means nothing.
 const INERT =
@@ -44,18 +46,35 @@ export function solved(text, step) {
   return text;
 }
 
-/**
- * Returns the text with which a reader starts an exercise. `textOf(id)` returns the reader's file
- * of an earlier step, or undefined. The book's functions fill the steps that the reader skipped.
- */
-export function carried({ files, step, earlier }, textOf) {
-  const texts = earlier.map(({ id }) => textOf(id));
-  const latest = texts.map((text) => typeof text).lastIndexOf("string");
-  if (latest < 0) return files["raft.cpp"];
-  let text = texts[latest];
-  for (const skipped of earlier.slice(latest + 1))
-    text = solved(withNewSection(text, skipped.step), skipped.step);
-  return withNewSection(text, step);
+/** Removes the book's TODO comments, unless the reader has added words to them. */
+export const withoutMarkers = (text) => text.replace(MARKER, "");
+
+/** Returns the text with a TODO comment in each function that the step extends. */
+export function withMarkers(text, step) {
+  for (const [name, marker] of Object.entries(step.markers)) {
+    const found = functionsOf(text).get(name);
+    if (!found) continue;
+    const rest = text.slice(found.body + 1).replace(/^[ \t]*(\n?)/, (all, end) => end || "\n    ");
+    text = `${text.slice(0, found.body + 1)}\n    ${marker}${rest}`;
+  }
+  return text;
+}
+
+/** Maps each name to the first member function of that name, as `outline` describes it. */
+export const functionsOf = (text) =>
+  new Map(
+    outline(text)
+      .functions.reverse()
+      .map((one) => [one.name, one]),
+  );
+
+export function isBalanced(text) {
+  try {
+    return Boolean(outline(text));
+  } catch (error) {
+    if (!(error instanceof Unbalanced)) throw error;
+    return false;
+  }
 }
 
 function appended(text, end, members) {
@@ -63,11 +82,10 @@ function appended(text, end, members) {
   return before + (before.endsWith("\n") ? "" : "\n") + members + text.slice(end);
 }
 
-const squeezed = (code) => code.replace(/\s+/g, "");
-
 /**
  * Returns the position of the struct's closing brace, and its member functions as
- * {name, head, from, to}. The comment above a function is not part of it.
+ * {name, head, code, from, body, to}, where `head` and `code` have no comments or white space. The
+ * comment above a function is not part of it.
  */
 function outline(text) {
   const code = text.replace(INERT, (inert) => inert.replace(/[^\n]/g, " "));
@@ -91,8 +109,9 @@ function outline(text) {
     const [, gap, name] = /^((?:\s*\w+:\s)?\s*)[^=(]*?(\w+)\s*\([^]*\)[^()]*$/.exec(head) ?? [];
     if (!name) continue;
     const from = start + gap.replace(/[ \t]*$/, "").length;
-    functions.push({ name, head: squeezed(head.slice(gap.length)), from, to: at + 1 });
+    const upTo = (end) => squeezed(code.slice(from, end));
     start = at + 1;
+    functions.push({ name, head: upTo(body), code: upTo(start), from, body, to: start });
   }
   throw new Unbalanced();
 }

@@ -91,6 +91,7 @@ def check_evening_pages(_: Context) -> Outcome:
         return Outcome(skipped=why)
     pages.ensure_products("scripts", "compiler", "evening")
     return _combine_outcomes(
+        pages.driven("workbench.mjs", chromium(), "playwright-core", 1200),
         pages.driven("evening.mjs", chromium(), "playwright-core", 2400),
         pages.driven("firefox.mjs", "firefox-esr", "ws", 2400, "tutorial"),
     )

@@ -44,11 +44,18 @@ def start(
     exercise: str = typer.Argument(
         ..., metavar="EXERCISE", show_default=False, help="Exercise ID, as shown by ./book list."
     ),
+    carry_over: bool = typer.Option(
+        False,
+        "--carry-over",
+        help="Bring your changes to earlier steps of the tutorial into this started step. Your "
+        "file is kept as .bak.",
+    ),
 ) -> None:
     """Copy an exercise's starter files into practice/."""
-    from book.exercises import loop
+    from book.exercises import loop, step_files
 
-    loop.start(_select_and_install(exercise))
+    action = step_files.carry_over if carry_over else loop.start
+    action(_select_and_install(exercise))
 
 
 @command()

@@ -92,6 +92,8 @@ def start(exercise: Exercise) -> None:
             f"{exercise.id}."
         )
         progress.note(exercise)
+        if exercise.step:
+            step_files.offer_changes(exercise)
         return
     origin = step_files.origin(exercise) if exercise.step else f"stage {exercise.stage}"
     with terminal.Step(f"Creating the starter of {exercise.id} from {origin}"):
@@ -113,6 +115,8 @@ def start(exercise: Exercise) -> None:
         f"  then   ./book check {exercise.id}      (./book watch {exercise.id} checks on every "
         "save)"
     )
+    if exercise.step:
+        step_files.offer_changes(exercise)
 
 
 def _fresh(exercise: Exercise) -> dict[str, str]:
@@ -141,6 +145,8 @@ def check(exercise: Exercise, only: str = "") -> bool:
         return verdict.passed
     progress.record_check(exercise, verdict.passed)
     _tell(exercise, verdict, untouched=files == workspace.starter(exercise))
+    if exercise.step:
+        step_files.offer_changes(exercise)
     return verdict.passed
 
 
@@ -227,6 +233,9 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
             "bold green",
         )
         _invariant(exercise.invariant)
+        if exercise.step:
+            _after_step(exercise)
+            return
         everything = model.load_all()
         ids = [e.id for e in everything]
         here = ids.index(exercise.id) if exercise.id in ids else 0
@@ -247,6 +256,14 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     edit = "answer.txt" if fixed else next(iter(workspace.starter(exercise)))
     terminal.line(f"Next: edit {shown(exercise.workspace / edit)}, then ./book check {exercise.id}")
     terminal.line(f"Stuck? ./book hint {exercise.id}")
+
+
+def _after_step(exercise: Exercise) -> None:
+    if later := steps.all_steps()[exercise.step :]:
+        terminal.line(f"Next: ./book start {later[0].id}   ({later[0].title})")
+        return
+    terminal.line(f"You have written Raft: {shown(exercise.workspace / steps.SOURCE)}", "bold")
+    terminal.line(f"Next: Break it. Run ./book read, and open the page {steps.ONWARD}.html")
 
 
 def _lines(said: list[str]) -> None:
@@ -408,6 +425,8 @@ def reset(exercise: Exercise, sure: bool) -> None:
             raise Refusal("nothing was reset")
     put(exercise, fresh | beside, edited)
     progress.note(exercise, state="started", hints=0)
+    if exercise.step:
+        step_files.record_bases(replaced=exercise)
     terminal.line(f"{exercise.id} has been reset to the starter.")
 
 
@@ -434,6 +453,7 @@ def solution(exercise: Exercise, print_only: bool) -> None:
         terminal.line(f"The solution is in {shown(exercise.workspace / path)}.")
     terminal.line(f"Run it with ./book check {exercise.id}.")
     if exercise.step:
+        step_files.record_bases()
         terminal.line(
             f"Only these functions were replaced: {', '.join(steps.solved_functions(exercise))}. "
             "If the check still fails, compare the others with "

@@ -21,6 +21,7 @@ from book.exercises.model import Exercise
 STEPS_DIR = EXERCISES / model.EVENING
 SOURCE = "raft.cpp"
 HEADER = "node.hpp"
+ONWARD = "docs/break-it"  # follows the last step: in the page, the route and the terminal
 END = "};\n"  # closes the struct, and is the last line of the file
 SECTION = re.compile(r"\n  // ---- Step (\d+): ")
 # A member function, without the comment above it. The source is formatted, so its indent says
@@ -122,9 +123,20 @@ def section(exercise: Exercise) -> str:
     return text
 
 
+def markers(exercise: Exercise) -> dict[str, str]:
+    """The comment for each earlier function that the step extends, by the function's name."""
+    earlier = functions(solution(exercise.step - 1))
+    marker = f"// TODO, step {exercise.step}: extend this function."
+    return {name: marker for name in solved_functions(exercise) if name in earlier}
+
+
 def starter(exercise: Exercise) -> str:
     """The file of a reader who starts at this step."""
-    return solution(exercise.step - 1).removesuffix(END) + section(exercise) + END
+    text = solution(exercise.step - 1)
+    for name, marker in markers(exercise).items():
+        function = functions(text)[name]
+        text = text.replace(function, function.replace("{\n", f"{{\n    {marker}\n", 1))
+    return text.removesuffix(END) + section(exercise) + END
 
 
 def mutants(exercise: Exercise) -> dict[str, str]:
@@ -137,7 +149,7 @@ def mutants(exercise: Exercise) -> dict[str, str]:
 
 
 def data(exercise: Exercise) -> dict[str, Any]:
-    """Returns the data of a step for the page's editor and for tools/judge/steps.js."""
+    """Returns the data of a step for the page's editor."""
     return {
         "files": {SOURCE: starter(exercise)},
         "reads": {HEADER: header()},
@@ -149,13 +161,21 @@ def data(exercise: Exercise) -> dict[str, Any]:
             "schedules": [file.read_text(encoding="utf-8") for file in schedules(exercise)],
             "solution": solution(exercise.step),
         },
-        "earlier": [{"id": e.id, "step": _changes(e)} for e in all_steps()[: exercise.step - 1]],
+        "tutorial": tutorial(),
     }
+
+
+def tutorial() -> dict[str, Any]:
+    """Returns the data of all steps for tools/judge/carry.js."""
+    return {"empty": solution(0), "steps": list(map(_changes, all_steps())), "onward": ONWARD}
 
 
 def _changes(exercise: Exercise) -> dict[str, Any]:
     return {
+        "id": exercise.id,
+        "page": page_of(exercise),
         "number": exercise.step,
+        "markers": markers(exercise),
         "section": section(exercise),
         "functions": solved_functions(exercise),
     }

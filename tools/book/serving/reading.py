@@ -19,6 +19,8 @@ IN_BACKGROUND = {
     "node": "The live clusters",
     "scripts": "The exercise editor",
     "compiler": "The in-page C++ compiler",
+    "evening": "The tutorial's checker",
+    "broken": "Break it",
 }
 
 

@@ -11,7 +11,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import PRACTICE, command, shown, typed
 from book.common.refusal import Refusal
-from book.exercises import editor, loop, model, progress, workspace
+from book.exercises import editor, loop, model, progress, step_files, workspace
 from book.exercises.model import Exercise
 from book.exercises.progress import ProgressData
 from book.grading import submissions
@@ -124,6 +124,8 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: ProgressData) ->
     else:
         loop.put(exercise, files, [p for p in differing if p in loop.changed(exercise, starter)])
     progress.join(exercise, marks)
+    if exercise.step and differing and not loop.changed(exercise, files):
+        step_files.record_bases(replaced=exercise)
     return bool(differing)
 
 

@@ -12,10 +12,11 @@
 //   sends        {verdict}
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
+import { carried, missingBases, updated } from "../carry.js";
 import { judge, survivors } from "../code.js";
 import { compose, runProgram } from "../compose.js";
 import { hidden, predict } from "../predict.js";
-import { Unbalanced, carried, solved } from "../steps.js";
+import { Unbalanced, solved } from "../steps.js";
 import { PATIENT } from "../tests.js";
 import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
@@ -31,14 +32,16 @@ const WAYS = {
   perform: async ({ files }) => runProgram((await build("")).program, files),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
-  carry: ({ exercise, texts }) => edited(() => carried(exercise, (id) => texts[id])),
-  solve: ({ exercise, text }) => edited(() => solved(text, exercise.step)),
+  carry: ({ tutorial, number, saved }) => edited(() => carried(tutorial, number, saved)),
+  bases: ({ tutorial, saved }) => edited(() => missingBases(tutorial, saved)),
+  update: ({ tutorial, number, saved }) => edited(() => updated(tutorial, number, saved)),
+  solve: ({ tutorial, number, text }) => edited(() => solved(text, tutorial.steps[number - 1])),
 };
 
-/** Returns the reader's edited raft.cpp as the only line of a result. */
+/** Returns the outcome of an edit of raft.cpp, in JSON, as the only line of a result. */
 function edited(edit) {
   try {
-    return { passed: true, lines: [edit()] };
+    return { passed: true, lines: [JSON.stringify(edit())] };
   } catch (error) {
     if (!(error instanceof Unbalanced)) throw error;
     return { passed: false, lines: [error.message] };

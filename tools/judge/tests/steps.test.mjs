@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { Unbalanced, withNewSection, carried, solved } from "../steps.js";
+import { Unbalanced, withNewSection, solved } from "../steps.js";
 
 const STEP = {
   section: "\n  int term = 0;\n\n  // Votes.\n  void vote(int to) {\n    // TODO\n  }\n",
@@ -52,21 +52,4 @@ test("a solution restores a function that was deleted", () => {
 test("a file whose braces do not match is not edited", () => {
   for (const text of ["", "struct Rafter {};", struct("  void vote() {"), struct("  void a() {}}")])
     for (const edit of [withNewSection, solved]) assert.throws(() => edit(text, STEP), Unbalanced);
-});
-
-test("the book's functions fill a step that the reader skipped", () => {
-  const earlier = [
-    { id: "first", step: { section: "", functions: {} } },
-    { id: "second", step: STEP },
-  ];
-  const step = { section: "  int last;\n", functions: {} };
-  const exercise = { files: { "raft.cpp": "the starter" }, earlier, step };
-  assert.equal(
-    carried(exercise, () => undefined),
-    "the starter",
-  );
-  assert.equal(
-    carried(exercise, (id) => ({ first: struct("  int mine;") })[id]),
-    struct(`  int mine;\n\n  int term = 0;\n\n  // Votes.\n${BOOKS}\n  int last;`),
-  );
 });

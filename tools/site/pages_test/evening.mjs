@@ -1,6 +1,7 @@
 // Works through "Raft in an evening" in Chromium. Each check continues from the previous one.
 //
 //   node tools/site/pages_test/evening.mjs http://localhost:8000/
+import { readFile } from "node:fs/promises";
 import { axe } from "./axe.mjs";
 import { arrives, hands } from "./code_hands.mjs";
 import { drive } from "./driver.mjs";
@@ -11,7 +12,7 @@ const TIMEOUT_MS = 600000; // milliseconds; other checks may be compiling at the
 const MINE = "// A comment of my own.\n";
 
 const { browser, check, end } = await drive([]);
-const viewport = { width: 1440, height: 900 };
+const viewport = { width: 1366, height: 768 };
 const { page, complaints, asked } = await arrives(browser, addressOf("store"), undefined, {
   viewport,
 });
@@ -70,7 +71,10 @@ await check("a failing run plays beside the editor", async () => {
   const [editor, run] = await Promise.all(
     [".ex-code", ".run"].map((one) => it.part(one).boundingBox()),
   );
-  const layoutProblem = run.x >= editor.x + editor.width ? "" : "the run is not beside the editor";
+  const layoutProblem =
+    run.x + run.width <= editor.x && run.y < viewport.height / 2
+      ? ""
+      : "the run is not beside the editor";
   return all(lacks(outcome, "Not yet."), layoutProblem, await axe(page, "raft-exercise"));
 });
 
@@ -95,6 +99,8 @@ await check(
     await stepUntil(".cluster-writes .is-acknowledged");
     await press("Read");
     await stepUntil('.cluster-writes li:has-text("value 1")');
+    await it.part(".pane .bench-next").click();
+    await page.waitForURL(addressOf("elections"));
     return all(lacks(outcome, "passes"), lacks(await saved("store"), MINE));
   },
 );
@@ -157,6 +163,27 @@ await check("the reader's file moves to another browser in a zip", async () => {
   await other.page.locator(".cm-content").press("Control+Home");
   await other.page.locator(".cm-line", { hasText: MINE.trim() }).waitFor();
   return all(...other.complaints);
+});
+
+await check("the last step ends with the cluster, the file and one way onward", async () => {
+  await open("exactly-once");
+  await takeSolution();
+  await press("Replace my file with the book's");
+  await checkResult();
+  await stepUntil(".s-leader");
+  const { width } = await it.part(".live").boundingBox();
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    press("Download your raft.cpp"),
+  ]);
+  const links = page.locator(".bench-next, .next-page");
+  const targets = new Set(await links.evaluateAll((found) => found.map(({ href }) => href)));
+  return all(
+    width < 0.85 * viewport.width && `the cluster is ${width} px wide`,
+    lacks(await readFile(await download.path(), "utf8"), await saved("exactly-once")),
+    [...targets].join() !== `${root}docs/break-it.html` && `the page leads to ${[...targets]}`,
+    await axe(page, "raft-exercise"),
+  );
 });
 
 await end();

@@ -49,7 +49,7 @@ export function reader(tab, root) {
 
     /** Presses Check, and returns the first line of the result. */
     async check() {
-      await press(".bench-work .ex-main");
+      await press(".dock-body > .ex-does .ex-main");
       return tab.until(outcome, TIMEOUT_SECONDS);
     },
   };

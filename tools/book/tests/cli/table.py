@@ -56,6 +56,8 @@ TUTORIAL = (
     Row("./book start evening/store", "edit +practice/evening/"),
     Row("./book check", "✗", status=1),
     Row("./book solution && ./book check", "The book's solution passes"),
+    Row("./book start evening/elections && echo // >> practice/evening/store/raft.cpp", "edit"),
+    Row("./book start evening/elections --carry-over", "Updated practice/evening/"),
     Row("./book raftcheck --new python raft && ls raft", r"node\.py"),
     Row("./book raftcheck --until store --runs 1 -- python3 raft/node.py", "failure", status=1),
     Row("./book project show", r"persistence .* hours"),

@@ -13,6 +13,7 @@ from book.work import archive
 
 STEPS = steps.all_steps()
 STORE, ELECTIONS, REPLICATION, COMMIT, *_ = STEPS
+OLD_ZIP = ROOT / "tools/book/tests/exercises/evening-25c5b3bd.zip"  # exported by that release
 OWN = "  int myOwnHelper() { return 7; }\n"
 
 
@@ -62,7 +63,7 @@ def test_the_first_leader_needs_at_most_2500_words_and_100_lines():
     assert sum(text.count("\n") + 1 for text in written.values()) <= 100
 
 
-@pytest.mark.parametrize("step", STEPS[1:], ids=steps.milestone)
+@pytest.mark.parametrize("step", STEPS, ids=steps.milestone)
 def test_every_function_that_a_step_asks_for_has_a_rule_on_its_page(step):
     assert set(re.findall(r"^``(\w+)``\n   ", page(step), re.M)) == set(
         steps.solved_functions(step)
@@ -100,6 +101,60 @@ def test_skipped_steps_get_the_books_functions(practice):
     file(STORE).write_text(with_helper(steps.solution(1)))
     loop.start(COMMIT)
     assert file(COMMIT).read_text() == with_helper(steps.starter(COMMIT))
+
+
+def test_a_step_that_was_only_started_leaves_no_empty_function(practice):
+    loop.start(ELECTIONS)
+    file(ELECTIONS).write_text(with_helper(steps.starter(ELECTIONS)))
+    loop.start(COMMIT)
+    assert file(COMMIT).read_text() == with_helper(steps.starter(COMMIT))
+
+
+@pytest.mark.parametrize("step", STEPS, ids=steps.milestone)
+def test_exactly_the_functions_that_a_step_asks_for_are_marked(step):
+    functions = steps.functions(steps.starter(step))
+    marked = {name for name, text in functions.items() if "// TODO" in text}
+    assert marked == set(steps.solved_functions(step))
+
+
+def test_a_fix_two_steps_back_is_offered_and_merged_into_an_extended_function(practice, capsys):
+    def fixed(text):
+        return text.replace("currentTerm++;", "currentTerm += 1;")
+
+    for step in (ELECTIONS, REPLICATION, COMMIT):
+        loop.solution(step, print_only=False)
+    file(ELECTIONS).write_text(fixed(steps.solution(2)))
+    loop.start(COMMIT)
+    assert "--carry-over" in "".join(capsys.readouterr())
+    step_files.carry_over(COMMIT)
+    assert file(COMMIT).read_text() == fixed(steps.solution(4))
+    assert file(COMMIT).with_suffix(".cpp.bak").read_text() == steps.solution(4)
+    loop.start(COMMIT)
+    assert "--carry-over" not in "".join(capsys.readouterr())
+
+
+@pytest.mark.parametrize("place", ["practice", "zip"])
+def test_the_work_of_release_25c5b3bd_opens_unchanged(place, practice, capsys):
+    with zipfile.ZipFile(OLD_ZIP) as old:
+        if place == "zip":
+            archive.read(OLD_ZIP)
+        else:
+            old.extractall(practice.parent)
+        for step, state in ((STORE, "passed"), (ELECTIONS, "started")):
+            loop.start(step)
+            assert file(step).read_bytes() == old.read(f"practice/{step.id}/raft.cpp")
+            assert progress.state(step) == state
+    assert "--carry-over" not in "".join(capsys.readouterr())
+    file(STORE).write_text(with_helper(file(STORE).read_text()))
+    step_files.carry_over(ELECTIONS)
+    assert OWN in file(ELECTIONS).read_text()
+
+
+def test_the_terminal_and_the_text_lead_to_the_same_page_after_the_last_step(practice, capsys):
+    loop._tell(STEPS[-1], judge.Verdict(True, []), untouched=False)
+    printed = capsys.readouterr().out
+    assert steps.ONWARD in printed and "./book start" not in printed
+    assert re.findall(r":doc:`/(.*?)`", page(STEPS[-1]).split("\n\n")[-1]) == [steps.ONWARD]
 
 
 def test_a_reset_picks_up_a_later_fix_of_the_previous_step(practice):

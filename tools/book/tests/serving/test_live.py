@@ -12,7 +12,7 @@ import pytest
 
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.serving import live, server
+from book.serving import live, reading, server
 from book.serving.maker import INSTALLING, Maker, in_subprocess
 from book.serving.preview_worker import affected
 from book.site import build
@@ -245,3 +245,17 @@ def test_the_preview_renders_the_edited_page_and_few_or_open_dependents(tmp_path
     assert rendered("all.hpp", "c", "d") == ["c"]
     (tmp_path / "d.rst").unlink()
     assert rendered("d.rst") == []
+
+
+def test_the_tutorial_and_break_it_are_built_before_any_page_asks(site, monkeypatch):
+    def interrupt_when_idle(text="", *_):
+        if text.startswith("Serving"):
+            raise KeyboardInterrupt
+
+    built = []
+    site.maker = Maker(lambda: None, lambda name, _: built.append(name) or "")
+    monkeypatch.setattr(site, "start_rebuilding", lambda: None)
+    monkeypatch.setattr(reading, "_install_toolchain", lambda: "")
+    monkeypatch.setattr(reading.terminal, "line", interrupt_when_idle)
+    reading._serve(site, site.address)
+    assert {"evening", "broken"} <= set(built)

@@ -15,7 +15,7 @@ from sphinx.application import Sphinx
 from sphinx.config import Config
 
 from book.etcd_source import checkouts
-from bookext import etcd_notes
+from bookext import etcd_notes, pane
 from weave.errors import WeaveError
 from weave.etcd import files, links
 from weave.files import write_if_changed
@@ -33,8 +33,8 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     body = context.get("body", "")
     if not app.config.weave_etcd_source or not any(url in body for url in PREFIXES.values()):
         return
+    pane.add_to_page(app, context)
     scripts: dict[str, dict[str, str]] = {
-        "pane": {},
         "etcd_file": {"root": "../" * page.count("/") or "./"},
         "etcd_links": {**PREFIXES, "etcd-folders": " ".join(links.ETCD_FOLDERS)},
         **({"branches": {}} if '"b-compare"' in body else {}),
@@ -42,7 +42,6 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     for name, data in scripts.items():
         attributes: dict[str, Any] = {f"data-{key}": value for key, value in data.items()}
         app.add_js_file(f"pane/{name}.js", defer="defer", **attributes)
-    app.add_css_file("pane/pane.css", priority=900)
     app.add_css_file("pane/etcd.css", priority=900)
 
 

@@ -12,6 +12,7 @@ from docutils import nodes
 
 from book.exercises import page as in_page
 from book.exercises.model import Exercise
+from bookext import pane
 from bookext.nodes import raw
 from weave.pages import words
 
@@ -58,11 +59,16 @@ def _place(data):
 
 def page(app, pagename, templatename, context, doctree):
     body = context.get("body", "")
+    if '<raft-exercise class="code' in body or "<raft-recall" in body:
+        pane.add_to_page(app, context)
+    if "<raft-recall" in body:
+        app.add_js_file("play/evening/recall.js", type="module")
     if "<raft-exercise" in body:
         app.add_css_file(f"play/{FOLDER}/exercises.css")
         app.add_js_file(f"play/{FOLDER}/start.js", type="module")
     if '<raft-exercise class="code' in body:
         app.add_css_file(f"play/{FOLDER}/code.css")
+        app.add_css_file(f"play/{FOLDER}/dock.css")
 
 
 def setup(app):

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from dataclasses import dataclass
 
+from book.exercises.steps import ONWARD
 from weave.pages.words import N_
 from weave.story import Story
 
@@ -32,7 +33,7 @@ def routes(story: Story) -> tuple[Route, ...]:
     learn = (
         "docs/what-raft-is-for",
         *_in("docs/evening", "store elections replication commit persistence exactly-once"),
-        "docs/break-it",
+        ONWARD,
         FORK,
         part_page(2),
         *_in("chapters", "majorities elections replication what-is-committed ready"),

@@ -18,7 +18,7 @@ class App:
     def add_js_file(self, name: str, **how: str) -> None:
         self.asked.append((name, how))
 
-    def add_css_file(self, name: str) -> None:
+    def add_css_file(self, name: str, priority: int = 500) -> None:
         self.asked.append((name, {}))
 
 

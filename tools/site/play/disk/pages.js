@@ -8,6 +8,7 @@ const STARTS = {
   "cluster-run": () => import("../js/animation/start.js"),
   "raft-figure": () => import("../js/figures/start.js"),
   "raft-exercise": () => import("../js/exercises/start.js"),
+  "raft-recall": () => import("../js/evening/recall.js"),
 };
 
 for (const [element, start] of Object.entries(STARTS))

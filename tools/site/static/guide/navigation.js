@@ -77,7 +77,8 @@
       if (isPart && chapters.done)
         marks.push(span("progress-count", _("{done} of {total} chapters", chapters)));
       const own = count(exercises[name] ?? [], (id) => solved.has(id));
-      if (own.done) marks.push(span("progress-count", _("{done} of {total} exercises", own)));
+      const words = own.total === 1 ? _("✓ solved") : _("{done} of {total} exercises", own);
+      if (own.done) marks.push(span("progress-count", words));
       const old = all(".finished-mark, .progress-count", link);
       // Replacing an unchanged mark between the press and the release would swallow a click.
       if (old.map((mark) => mark.outerHTML).join() === marks.map((mark) => mark.outerHTML).join())

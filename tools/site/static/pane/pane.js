@@ -1,9 +1,11 @@
 // The two-column layout: a pane beside the text, or a bottom sheet in a narrow window. The pane
-// shows one view at a time, such as etcd's source. Tested by pages_test/etcd_source.mjs.
+// shows one view at a time, such as etcd's source or an editor. Tested by
+// pages_test/etcd_source.mjs and pages_test/workbench.mjs.
 (() => {
   "use strict";
 
   const MARGIN_PX = 64; // clears the bar at the top of a narrow window
+  const UNSTEADY = "details:not([open]), .dock"; // their contents cannot mark the reader's place
 
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
 
@@ -24,16 +26,24 @@
     return bottom > 0 && top < innerHeight;
   }
 
-  /** Switches the layout, and scrolls so that the reader's place stays at the same height. */
-  function setLayout(isOpen) {
+  /** Shows a view or none, and scrolls so that the reader's place stays at the same height. */
+  function setView(view) {
     const place = [opener, ...document.querySelectorAll("article :is(p, pre, li)")].find(
-      (element) => element && !element.closest("details:not([open])") && isInWindow(element),
+      (element) => element && !element.closest(UNSTEADY) && isInWindow(element),
     );
-    const top = place?.getBoundingClientRect().top;
-    document.body.classList.toggle("has-pane", isOpen);
-    if (isOpen) document.body.append(pane);
-    else pane.remove();
-    if (place) scrollBy(0, place.getBoundingClientRect().top - top);
+    const top = scrollY > 0 || opener ? place?.getBoundingClientRect().top : undefined;
+    const previous = shown;
+    shown = view;
+    document.body.classList.toggle("has-pane", Boolean(view));
+    document.body.classList.toggle("has-editor", Boolean(view?.home));
+    if (view) {
+      pane.setAttribute("aria-label", view.label);
+      pane.setAttribute("role", view.home ? "region" : "complementary");
+      pane.replaceChildren(make("header", {}, view.title, closeButton), view.body);
+      (view.home ?? document.body).append(pane);
+    } else pane.remove();
+    previous?.onClose();
+    if (top !== undefined) scrollBy(0, place.getBoundingClientRect().top - top);
   }
 
   /** Scrolls an element of the text into view, if it is outside the window or under the sheet. */
@@ -48,30 +58,30 @@
   /**
    * Shows a view: {label, title, body, onClose}, where `title` and `body` are elements. `from` is
    * the element of the text that the view belongs to, if there is one.
+   *
+   * An editor's view also has `home`, the element that holds the pane, so that the editor follows
+   * its exercise in the tab order. Escape does not close an editor, but returns to `from`.
    */
   function open(view, from = null) {
     opener = from;
-    if (view !== shown) {
-      pane.setAttribute("aria-label", view.label);
-      pane.replaceChildren(make("header", {}, view.title, closeButton), view.body);
-      if (shown) shown.onClose();
-      else setLayout(true);
-      shown = view;
-    }
+    if (view !== shown) setView(view);
     if (from) reveal(from);
+  }
+
+  function returnFocus() {
+    if (pane.contains(document.activeElement)) opener?.focus({ preventScroll: true });
   }
 
   function close() {
     if (!shown) return;
-    const view = shown;
-    shown = null;
-    if (pane.contains(document.activeElement)) opener?.focus({ preventScroll: true });
-    setLayout(false);
-    view.onClose();
+    returnFocus();
+    setView(null);
   }
 
   addEventListener("keydown", (event) => {
-    if (event.key === "Escape") close();
+    if (event.key !== "Escape") return;
+    if (shown?.home) returnFocus();
+    else close();
   });
   globalThis.BOOK_PANE = { open, close, reveal, make, isShowing: (view) => view === shown };
 })();

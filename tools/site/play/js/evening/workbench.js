@@ -1,48 +1,54 @@
-// One step of "Raft in an evening": the editor, and beside it the run that failed or the live
-// cluster. tools/judge/steps.js carries the reader's file from one step to the next.
+// One step of "Raft in an evening". The editor is beside the text. After a check, the text scrolls
+// to the run that failed or to the live cluster, so that the editor keeps its full height.
 
 import { _, joinSentences } from "../../../../drawing/language.js";
-import { Unbalanced, carried, solved } from "../../../../judge/steps.js";
+import { CONFLICT } from "../../../../judge/merge.js";
+import { Unbalanced, solved } from "../../../../judge/steps.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { Card } from "../exercises/card.js";
-import { CAME, kept } from "../exercises/marks.js";
+import { Dock, wide } from "../exercises/dock.js";
 import { Panel } from "../exercises/panel.js";
 import { need } from "../products.js";
+import { CarryOver } from "./carry_over.js";
 import { showFailure } from "./failure_view.js";
 import { LiveCluster } from "./live.js";
+import { ending, nextLink, stepLinks } from "./onward.js";
 import { SOURCE, StepReferee } from "./referee.js";
+import { Rules } from "./rules.js";
 
 /** The events that show that a reader is on the page, and not passing through. */
-const SIGNS_OF_READING = ["scroll", "keydown", "pointerdown"];
+const SIGNS_OF_READING = ["scroll", "keydown", "click"];
 
 export class Workbench {
   #shown; // the TracePlayer or LiveCluster beside the editor
 
   constructor(place, exercise) {
-    Object.assign(this, { place, exercise, starter: exercise.files });
-    this.notice = make("p", { class: "ex-small bench-notice" });
-    this.#carry();
-    addEventListener(CAME, () => this.#carry());
-    // The browser may restore this page after the reader has edited an earlier step.
-    addEventListener("pageshow", ({ persisted }) => persisted && dispatchEvent(new Event(CAME)));
+    Object.assign(this, { place, exercise });
+    this.carryOver = new CarryOver(exercise, (text, words) => this.#replace(text, words));
     this.card = new Card(place.closest("article.exercise"), exercise);
   }
 
   /** Shows the editor. The compiler starts to load as soon as the reader scrolls or types. */
   async open() {
     const status = new BuildStatus();
-    const work = make("div", { class: "bench-work" }, status.box);
+    const bench = make("div", { class: "bench" });
+    this.dock = new Dock(bench, _("Editor"));
+    this.dock.body.append(status.box);
     this.side = make("div", { class: "bench-side", hidden: true });
-    this.place.append(make("div", { class: "bench" }, work, this.side));
+    bench.append(this.side);
+    this.place.append(bench);
+    document.querySelector("article h1").before(stepLinks(this.exercise));
+    // The page's address may have opened etcd's source.
+    const dock = () => wide.matches && !document.querySelector(".pane") && this.dock.open();
+    wide.addEventListener("change", dock);
+    dock();
     const { CodeEditor } = await status.run(
       _("Building the editor (first time only) …"),
       (onProgress) => need("scripts", onProgress).then(() => import("../exercises/code_editor.js")),
     );
-    status.box.replaceWith(this.notice);
-    const referee = new StepReferee(this.exercise, () => this.#outdate());
-    this.panel = new Panel(work, this.card, referee, CodeEditor);
-    this.panel.onVerdict = (result) => this.#show(result);
+    status.box.replaceWith(this.carryOver.element);
+    this.#addEditor(CodeEditor);
     this.#offerSolution();
     if (navigator.connection?.saveData) return;
     await new Promise((done) => {
@@ -52,21 +58,18 @@ export class Workbench {
     this.panel.prepare();
   }
 
-  /** Until the reader edits this step, its starter is the reader's own file of the step before. */
-  #carry() {
-    const textOf = (id) => kept()[id]?.files?.[SOURCE];
-    const hasEarlier = this.exercise.earlier.some(({ id }) => textOf(id) !== undefined);
-    let words = hasEarlier ? _("This is your own file, with this step's new functions added.") : "";
-    try {
-      this.exercise.files = {
-        [SOURCE]: carried({ ...this.exercise, files: this.starter }, textOf),
-      };
-    } catch (error) {
-      if (!(error instanceof Unbalanced)) throw error;
-      this.exercise.files = this.starter;
-      words = _("This is the book's file, because in your earlier step {message}.", error);
-    }
-    this.notice.textContent = textOf(this.exercise.id) === undefined ? words : "";
+  #addEditor(CodeEditor) {
+    const referee = new StepReferee(this.exercise, () => this.#outdate());
+    this.panel = new Panel(this.dock.body, this.card, referee, CodeEditor);
+    const { editor, report } = this.panel;
+    const rules = new Rules(this.panel, this.dock);
+    this.dock.head.append(editor.head);
+    editor.box.before(rules.element);
+    this.links = make("span", { class: "bench-links" });
+    report.busy.after(this.links);
+    if (this.card.marks.entry.state === "passed") this.links.append(nextLink(this.exercise));
+    this.panel.onChange = () => rules.update();
+    this.panel.onVerdict = (result, files) => this.#show(result, files[SOURCE]);
   }
 
   #offerSolution() {
@@ -82,22 +85,32 @@ export class Workbench {
   }
 
   #take(change) {
-    const restore = _("Press “Restore my text” to undo this.");
     try {
-      const text = change(this.panel.editor.files[SOURCE]);
-      this.panel.replace(
-        { [SOURCE]: text },
-        joinSentences(_("The solution is in the editor."), restore),
-      );
+      this.#replace(change(this.panel.editor.files[SOURCE]), _("The solution is in the editor."));
     } catch (error) {
       if (!(error instanceof Unbalanced)) throw error;
       this.panel.report.show(_("{message}; nothing was changed.", error));
+      this.panel.go.focus();
     }
-    this.panel.go.focus();
   }
 
-  /** The previous result stays in place during a check, so that the editor keeps its width. */
+  /** Puts a text into the editor, and shows its first conflict or else its first change. */
+  #replace(text, words) {
+    const { editor, go } = this.panel;
+    const before = editor.files[SOURCE];
+    const restore = this.card.isStarter(editor.files)
+      ? ""
+      : _("Press “Restore my text” to undo this.");
+    this.panel.replace({ [SOURCE]: text }, joinSentences(words, restore));
+    let same = 0;
+    while (same < text.length && text[same] === before[same]) same += 1;
+    editor.jump(SOURCE, text.includes(CONFLICT) ? text.indexOf(CONFLICT) : same);
+    go.focus();
+  }
+
+  /** The previous result stays in place during a check, so that the text does not move. */
   #outdate() {
+    this.links.replaceChildren();
     if (this.side.hidden) return;
     this.#shown.stop();
     this.side.inert = true;
@@ -105,22 +118,40 @@ export class Workbench {
     this.side.firstChild.replaceWith(title);
   }
 
-  #show({ trace, program }) {
-    this.side.inert = false;
-    this.side.hidden = !trace && !program;
+  #show({ trace, program }, text) {
+    if (!trace && !program) return; // a compiler's error is below the editor
+    const { step, tutorial } = this.exercise;
+    const isEnding = !trace && step.number === tutorial.steps.length;
+    Object.assign(this.side, { inert: false, hidden: false });
+    document.body.classList.toggle("has-ending", isEnding);
     if (trace) this.#shown = showFailure(this.side, trace);
-    else if (program) this.#showLive(program);
+    else {
+      this.#shown = new LiveCluster(program, step);
+      const { element } = this.#shown;
+      this.side.replaceChildren(
+        ...(isEnding ? ending(this.exercise, text, element) : this.#passed(element)),
+      );
+    }
+    const reveal = () => {
+      if (isEnding || !wide.matches) this.dock.close();
+      this.side.scrollIntoView();
+      if (isEnding) this.side.firstChild.focus({ preventScroll: true });
+    };
+    this.links.replaceChildren(
+      button(trace ? _("Show the failure") : _("Show the cluster"), reveal, { class: "ex-quiet" }),
+      trace ? "" : nextLink(this.exercise),
+    );
+    reveal();
   }
 
-  #showLive(program) {
-    const { step } = this.exercise;
-    const isDurable = step.features.includes("persistence");
+  #passed(cluster) {
+    const isDurable = this.exercise.step.features.includes("persistence");
     const forgets = _("In this step, a restarted node has forgotten everything.");
-    this.#shown = new LiveCluster(program, step);
-    this.side.replaceChildren(
+    return [
       make("p", { class: "bench-title ex-good" }, `✓ ${_("Your code runs this cluster")}`),
-      this.#shown.element,
+      cluster,
       make("p", { class: "ex-small" }, isDurable ? "" : forgets),
-    );
+      make("div", { class: "ex-does" }, nextLink(this.exercise)),
+    ];
   }
 }

@@ -27,10 +27,16 @@ export class Card {
     return this.marks.entry.files !== undefined;
   }
 
-  /** Texts that made room for others, the last one last. */
+  /** Texts that made room for others, the last one last. Another tab's text counts as one. */
   get others() {
     const { files: starter, moved } = this.exercise;
-    return this.marks.othersLike(starter, moved).filter((files) => !this.isStarter(files));
+    const all = [...this.marks.othersLike(starter, moved), ...(this.isStale ? [this.files] : [])];
+    return all.filter((files) => !this.isStarter(files));
+  }
+
+  /** Whether another tab has saved a text that this tab has not shown. */
+  get isStale() {
+    return !same(this.files, this.seen);
   }
 
   isStarter(files) {
@@ -39,8 +45,7 @@ export class Card {
 
   /** What another tab has written meanwhile makes room, and is kept. */
   wrote(files) {
-    const theirs = same(this.files, this.seen) ? this.others : [...this.others, this.files];
-    const others = theirs.filter((one) => !same(one, files));
+    const others = this.others.filter((one) => !same(one, files));
     this.note({ files, others, state: this.marks.entry.state || "started" });
   }
 
@@ -57,7 +62,10 @@ export class Card {
 
   note(changes) {
     const { files } = changes;
-    this.marks.note(files && this.isStarter(files) ? { ...changes, files: undefined } : changes);
+    const { base } = this.exercise;
+    if (files && this.isStarter(files)) changes = { ...changes, files: undefined };
+    else if (files && base && !this.begun) changes = { ...changes, base };
+    this.isUnsaved = !this.marks.note(changes);
     if (files) this.seen = files;
     this.show();
   }

@@ -15,7 +15,8 @@ export class CodeEditor {
     const keys = make("span", { id: `${this.id}-keys`, class: "ex-small" }, KEYS);
     const mine = (event) => event.stopPropagation(); // on a page, "/" goes to its search
     this.box = make("div", { class: "ex-code highlight", id: `${this.id}-box`, onkeydown: mine });
-    this.parts = [make("div", { class: "ex-head" }, this.#heading(), keys), this.box];
+    this.head = make("div", { class: "ex-head" }, this.#heading(), keys);
+    this.parts = [this.box];
     this.code = new Files(this.box, files, {
       reads: this.reads,
       attributes: { "aria-describedby": `${this.id}-keys`, tabindex: "0" },
@@ -51,6 +52,11 @@ export class CodeEditor {
     if (!this.names.includes(file)) return;
     this.#select(file);
     this.code.goTo(file, line, column);
+  }
+
+  jump(file, offset) {
+    if (file !== this.code.shown) this.#select(file);
+    this.code.jump(offset);
   }
 
   /** A file's name, or tabs with their names. */

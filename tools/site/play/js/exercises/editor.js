@@ -11,6 +11,7 @@ import { lintGutter, setDiagnostics } from "@codemirror/lint";
 import { highlightSelectionMatches, search, searchKeymap } from "@codemirror/search";
 import { EditorState, Prec } from "@codemirror/state";
 import {
+  Decoration,
   drawSelection,
   EditorView,
   highlightActiveLine,
@@ -53,6 +54,15 @@ const PHRASES = {
   go: pgettext("editor", "go"),
 };
 
+const TODO = Decoration.mark({ class: "cm-todo" });
+const todos = EditorView.decorations.compute(["doc"], ({ doc }) =>
+  Decoration.set(
+    [...doc.toString().matchAll(/\/\/ (?:TODO|Your turn).*/g)].map(({ 0: text, index }) =>
+      TODO.range(index, index + text.length),
+    ),
+  ),
+);
+
 const CODE = /\.[ch]pp$/;
 
 export class Files {
@@ -78,7 +88,7 @@ export class Files {
       EditorState.tabSize.of(2),
       EditorView.scrollHandler.of(scrollOnlyInside),
       keymap.of([...searchKeymap, ...defaultKeymap, ...historyKeymap, indentWithTab]),
-      CODE.test(path) ? [cpp(), syntaxHighlighting(listing)] : EditorView.lineWrapping,
+      CODE.test(path) ? [cpp(), syntaxHighlighting(listing), todos] : EditorView.lineWrapping,
       EditorView.contentAttributes.of({ ...attributes, "aria-label": path }),
       EditorView.updateListener.of((update) => {
         this.states[this.shown] = update.state;
@@ -129,6 +139,12 @@ export class Files {
     this.focus();
     const anchor = place(this.states[path].doc, line, column);
     this.view.dispatch({ selection: { anchor }, effects: centred(anchor) });
+  }
+
+  /** Moves the cursor to an offset, and its line near the top, without taking the focus. */
+  jump(anchor) {
+    const effects = EditorView.scrollIntoView(anchor, { y: "start", yMargin: 70 });
+    this.view.dispatch({ selection: { anchor }, effects });
   }
 
   /** [{file, line, column, severity, message}] at their lines, and none that was there before. */

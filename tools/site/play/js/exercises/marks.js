@@ -1,7 +1,7 @@
 // How far the reader is, kept in the browser: {"exercises": {id: {state, hints, tries, files,
 // others}}}, as the terminal keeps it in practice/progress.json. `files` are the reader's texts,
 // `others` texts that had to make room for them. Where a browser keeps nothing, it lasts as long as
-// the page.
+// the page. A step of the tutorial also has a `base`: see tools/judge/carry.js.
 
 import { _ } from "../../../../drawing/language.js";
 import { answersIn } from "./migration.js";
@@ -11,6 +11,9 @@ const unkept = new Map(); // by storage: entries for which it has no room
 
 /** The event that tells a page of entries that came from elsewhere. */
 export const CAME = "raft-work";
+
+/** Whether a `storage` event reports that another tab has changed the entries. */
+export const isOfMarks = ({ key }) => key === KEY;
 
 /** What a mark says; the words of ./book list. */
 export const WORDS = { started: _("started"), passed: _("✓ solved"), shown: _("solution shown") };

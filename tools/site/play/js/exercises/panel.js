@@ -2,14 +2,15 @@
 //
 // The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
 // verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
-// `onVerdict` to a function that shows more of a verdict.
+// `onVerdict` to a function that shows more of a verdict, and `onChange` to one that follows the
+// text.
 
 import { N_, _, joinSentences, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { keep } from "../offline.js";
 import { BuildError } from "../products.js";
 import { chosen, download } from "../save.js";
-import { CAME } from "./marks.js";
+import { CAME, isOfMarks } from "./marks.js";
 import { Report } from "./report.js";
 import { prepare } from "./supplies.js";
 import { withNewIncludes } from "./migration.js";
@@ -30,21 +31,50 @@ export class Panel {
   constructor(place, card, referee, Editor) {
     Object.assign(this, { card, referee, exercise: card.exercise });
     this.editor = new Editor(this.exercise, card.files, {
-      changed: () => {
-        card.wrote(this.editor.files);
-        this.back.hidden = !card.others.length;
-      },
+      changed: () => this.#changed(),
       check: () => this.check(),
       used: () => this.#prepared().catch(() => {}), // whoever presses Check hears of it
     });
     this.report = new Report(this.exercise, (...spot) => this.editor.goTo(...spot));
-    place.append(...this.editor.parts, this.#buttons(), ...this.report.parts);
+    this.notice = make("div", { class: "ex-notice", "aria-live": "polite" });
+    const report = make("div", { class: "ex-report" }, ...this.report.parts);
+    place.append(this.notice, ...this.editor.parts, this.#buttons(), report);
     addEventListener(CAME, () => this.#show());
+    addEventListener("storage", (event) => isOfMarks(event) && card.isStale && this.#offerNewer());
+  }
+
+  #changed() {
+    const { card } = this;
+    if (card.isStale)
+      this.#notify(
+        _("Your edit replaced the text from another tab. “Restore my text” brings that text back."),
+        button(_("Got it"), () => this.notice.replaceChildren(), { class: "ex-quiet" }),
+      );
+    card.wrote(this.editor.files);
+    if (card.isUnsaved)
+      this.#notify(_("This browser cannot store your text. Press “Save” before you leave."));
+    this.back.hidden = !card.others.length;
+    this.onChange?.();
+  }
+
+  #notify(words, ...buttons) {
+    this.notice.replaceChildren(make("span", {}, words), ...buttons);
+  }
+
+  #offerNewer() {
+    const load = () => {
+      this.replace(this.card.files, _("Press “Restore my text” to undo this."));
+      this.editor.focus();
+    };
+    this.#notify(
+      _("You have changed this answer in another tab."),
+      button(_("Load that text"), load),
+    );
   }
 
   #buttons() {
     this.go = button(_("Check"), () => this.check(), { class: "ex-main" });
-    this.halt = button(_("Cancel"), () => this.cancel(), { hidden: true });
+    this.halt = button(_("Cancel"), () => this.cancel(), { class: "ex-cancel", hidden: true });
     this.lead = button(_("Go to that line"), () => this.editor.goTo(...this.spot), {
       hidden: true,
     });
@@ -169,7 +199,7 @@ export class Panel {
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];
     this.lead.hidden = !first;
-    this.onVerdict?.(verdict);
+    this.onVerdict?.(verdict, files);
   }
 
   /** Puts other files into the editor, keeps the reader's text, and says so. */
@@ -206,6 +236,8 @@ export class Panel {
     this.editor.mark([]);
     this.lead.hidden = true;
     this.back.hidden = !this.card.others.length;
+    this.notice.replaceChildren();
+    this.onChange?.();
   }
 
   /** The file that is shown. */

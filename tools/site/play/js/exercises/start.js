@@ -6,6 +6,7 @@ import { _, joinSentences } from "../../../../drawing/language.js";
 import { among, make } from "../dom.js";
 import { Panel } from "./panel.js";
 import { Card } from "./card.js";
+import { Dock, wide } from "./dock.js";
 import { Offer } from "./offer.js";
 import { Audience, Player, Reader } from "./referee.js";
 import { isUnavailable } from "./supplies.js";
@@ -26,7 +27,13 @@ async function compilerPanel(place, card) {
     import("./code_editor.js"),
     import("../compiler/referee.js"),
   ]);
-  const panel = new Panel(place, card, new CompilerReferee(card.exercise), CodeEditor);
+  const dock = new Dock(place, _("Editor"));
+  if (wide.matches) {
+    dock.open();
+    card.article.scrollIntoView();
+  }
+  const panel = new Panel(dock.body, card, new CompilerReferee(card.exercise), CodeEditor);
+  dock.head.append(panel.editor.head);
   panel.prepare();
   panel.editor.focus();
 }

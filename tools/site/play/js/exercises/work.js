@@ -74,8 +74,9 @@ export function joined(local, imported) {
   );
   const both = { ...local, ...marks, state: further };
   if (!imported.files || (local.files && same(imported.files, local.files))) return both;
+  const stays = local.files && local.state === "passed" && imported.state !== "passed";
+  if (!stays) delete both.base; // it describes the local text
   if (!local.files) return { ...both, files: imported.files };
-  const stays = local.state === "passed" && imported.state !== "passed";
   const [files, other] = stays ? [local.files, imported.files] : [imported.files, local.files];
   const others = [...(local.others ?? []), other].filter(
     (one, at, all) => !same(one, files) && all.findIndex((each) => same(each, one)) === at,
