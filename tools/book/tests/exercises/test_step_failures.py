@@ -44,6 +44,11 @@ def test_a_crash_that_only_raftcheck_reaches_is_explained_like_any_other():
     assert "Assertion" not in report
 
 
+def test_a_crash_on_a_wrong_next_index_names_the_functions_that_set_it():
+    report, _ = judged(COMMIT, "= matchIndex[from] + 1", "= matchIndex[from] + 2")
+    assert "becomeLeader and onAppendEntriesReply set it" in report
+
+
 def test_an_endless_loop_names_its_line():
     report, line = judged(STORE, "host.reply", 'while (true) std::printf("%999d", 1); host.reply')
     assert report.startswith(f"✗ Your code does not return at raft.cpp:{line} ")

@@ -1,6 +1,6 @@
 // Why a call of the reader's code did not return, in the page and in the terminal. An accident is
-// {kind, words}, and gets a `line` of raft.cpp if that is known. `calls` lists the reader's
-// functions on the stack, innermost first.
+// {kind, words, place}, and gets a `line` of raft.cpp or an `offset` in the module if that is
+// known. `calls` lists the reader's functions on the stack, innermost first.
 
 import { N_, _, translated } from "../../../../drawing/language.js";
 import { describeCrash } from "../../../../judge/place.js";
@@ -34,7 +34,11 @@ const REASONS = [
   [/bad_alloc/, N_("the memory is used up, perhaps by an endless loop")],
 ];
 
-const accident = (kind, why, calls) => ({ kind, words: describeCrash(why, calls) });
+const accident = (kind, why, calls) => ({
+  kind,
+  words: describeCrash(why, calls),
+  place: calls[0]?.match(/^Raft::(\w+)/)?.[1],
+});
 
 export const crashed = (why, calls) =>
   accident("crash", REASONS.find(([sign]) => sign.test(why))?.[1] ?? why, calls);

@@ -12,7 +12,17 @@ const LOOK_EARLIER = N_(
   "The wrong value may come from another function. Print it with std::printf; the text appears in the list of events.",
 );
 
-export const ACCIDENTS = {
+/** These functions usually crash because of an index that another function has computed. */
+const BAD_INDEXES = {
+  sendAppendEntries: N_(
+    "A peer's nextIndex must be between 1 and lastIndex() + 1. becomeLeader and onAppendEntriesReply set it, so check them too.",
+  ),
+  applyCommitted: N_(
+    "lastApplied must not pass commitIndex, and commitIndex must not pass lastIndex(). Also check the caller, which sets commitIndex.",
+  ),
+};
+
+const ACCIDENTS = {
   crash: { title: N_("Your code crashed"), advice: LOOK_EARLIER },
   argument: { title: N_("Your code gave the host a wrong argument"), advice: LOOK_EARLIER },
   state: {
@@ -28,6 +38,12 @@ export const ACCIDENTS = {
     ),
   },
 };
+
+/** Returns {title, advice}, which are not yet translated. */
+export function accidentWords({ kind, place }) {
+  const { title, advice } = ACCIDENTS[kind];
+  return { title, advice: (kind === "crash" && BAD_INDEXES[place]) || advice };
+}
 
 const states = ({ run, nodes }) =>
   joinSentences(

@@ -4,7 +4,7 @@
 import { _, joinSentences, translated } from "../../../../drawing/language.js";
 import { caption } from "../animation/captions.js";
 import { Run } from "../animation/run.js";
-import { ACCIDENTS, violation } from "./failures.js";
+import { accidentWords, violation } from "./failures.js";
 import { entryIn, entryName, logName } from "./names.js";
 import { CALLER, HANDLER, RULES } from "./probes/rules.js";
 
@@ -44,7 +44,7 @@ function explain(run, failure) {
       node: nodes[0],
       why: accident.words,
     });
-    return { ...ACCIDENTS[accident.kind], detail: words, statement: likely };
+    return { ...accidentWords(accident), detail: words, statement: likely };
   }
   if (!handler) return violation(run, failure);
   const [name, other] = namesOf(RULES[cause ?? rule]);

@@ -3,6 +3,8 @@
 import { N_, listed } from "../../../../../drawing/language.js";
 import { termAt } from "./call.js";
 
+const TERM_RULES = { RequestVote: "requestTerm", AppendEntries: "appendTerm" };
+
 export function checkElections(call) {
   if (call.m) checkTerm(call);
   HANDLERS[call.handler]?.(call);
@@ -34,7 +36,7 @@ function checkMessages(call) {
     call.sent.filter((message) => !isAllowed(message)),
   );
   for (const message of call.sent)
-    call.says("messageTerm", message, "term", call.after.currentTerm);
+    call.says(TERM_RULES[message.m.type] ?? "replyTerm", message, "term", call.after.currentTerm);
 }
 
 function checkDelay(call) {

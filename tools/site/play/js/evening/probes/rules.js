@@ -7,6 +7,8 @@ import { N_ } from "../../../../../drawing/language.js";
 export const HANDLER = "handler";
 export const CALLER = N_("its caller");
 
+const OWN_TERM = N_("Every message carries its sender's currentTerm.");
+
 const rule = (functions, statement) => ({ functions, statement });
 
 export const RULES = {
@@ -65,7 +67,9 @@ export const RULES = {
   ),
   voteCleared: rule(["updateTerm"], N_("When the term rises, reset votedFor to kNobody.")),
   voteKept: rule(["updateTerm", "onAppendEntries"], N_("Clear the vote only when the term rises.")),
-  messageTerm: rule([HANDLER], N_("Every message carries its sender's currentTerm.")),
+  requestTerm: rule(["startElection"], OWN_TERM),
+  appendTerm: rule(["sendAppendEntries"], OWN_TERM),
+  replyTerm: rule([HANDLER], OWN_TERM),
   sender: rule(
     [HANDLER],
     N_(
@@ -79,7 +83,7 @@ export const RULES = {
     ),
   ),
   ownVote: rule(
-    ["startElection"],
+    ["startElection", "onRequestVote"],
     N_("A candidate votes for itself, and records that vote in votedFor."),
   ),
   alone: rule(

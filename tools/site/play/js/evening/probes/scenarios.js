@@ -86,6 +86,12 @@ const REPLICATION = [
     release, release, copy n1 n2, release, timeout n1, copy n1 n2`,
     { crash: "oldRejection" },
   ),
+  // A late message has entries of two terms.
+  run(
+    3,
+    `elect n0 n1, write n0 1 7, copy n0 n1, elect n1 n0, write n1 1 8, ask n1 n2, hold n1 n2,
+    write n1 1 9, copy n1 n2, release`,
+  ),
   // A conflict in the middle of a longer log, and at the end of an equally long one.
   run(
     3,
@@ -105,7 +111,7 @@ const REPLICATION = [
   // A node leads for the second time, and gets a reply from its first term.
   run(
     3,
-    `elect n0 n1, write n0 1 7, copy n0 n1, write n0 1 8, deliver n0 n1, hold n1 n0, timeout n1,
+    `elect n0 n1, write n0 1 7, copy n0 n1 n2, write n0 1 8, deliver n0 n1, hold n1 n0, timeout n1,
     deliver n1 n0, release, elect n0 n2, release, timeout n0, copy n0 n2`,
   ),
   // A former leader gets a rejection from the term that it has just adopted.
@@ -142,6 +148,12 @@ const COMMIT = [
     3,
     `elect n0 n1, write n0 1 7, write n0 1 8, elect n1 n2, write n1 1 9, copy n1 n2, ask n0 n2,
     timeout n0, ask n0 n2, elect n2 n0`,
+  ),
+  // A shorter and an equal log, each with entries of two terms.
+  run(
+    3,
+    `elect n0 n1, write n0 1 7, copy n0 n1, elect n1 n2, write n1 1 8, copy n1 n0, write n1 1 9,
+    copy n1 n2, timeout n0, ask n0 n2, elect n2 n1`,
   ),
   // A refusal leaves the vote free.
   run(3, "elect n0 n2, write n0 1 7, copy n0 n1, timeout n2, ask n2 n0, timeout n1, ask n1 n0", {
