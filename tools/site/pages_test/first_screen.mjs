@@ -9,7 +9,7 @@ const TEXTS = ["h1", ".chapter-time", ".chapter-needs", ".chapter-opening ~ p"];
 const PICTURE = ":is(.cluster, .scene-view, .picture-view, .x-code):visible";
 
 /** Returns the bounding box of the picture in a page's first figure, once its player has loaded. */
-export async function firstPicture(page) {
+async function firstPicture(page) {
   const figure = page.locator("article figure").first();
   await page.evaluate(() => document.fonts.ready);
   const { y } = await figure.boundingBox();
