@@ -29,8 +29,9 @@ CHAPTER = "majorities"  # a short chapter with every kind of element
 EPUBCHECK = Path("/usr/share/java/epubcheck.jar")
 JAVA = ("java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xss4m")  # for one short run
 FOOTER_HEIGHT = 21 / 25.4 * 72  # points; the bottom margin, which contains the page number
-TITLE = 21.8 / 25.4 * 72  # points; the cover's words begin at 22 mm
+TITLE = 25.2 / 25.4 * 72  # points; the cover's words begin at 25.4 mm
 MIN_FILLED = 0.25  # the least share of its height that a page must fill, unless it ends a chapter
+MIN_CODE_POINTS = 7.5
 TUTORIAL = "docs/evening/commit"  # one of its pages, with recorded runs and an exercise
 CONTENTS = 3  # the first page of the table of contents
 WORD = re.compile(r'<word xMin="(.*?)" yMin="(.*?)" xMax="(.*?)" yMax="(.*?)">(.*?)</word>')
@@ -82,6 +83,8 @@ def check_pdf(volume: Volume, file: Path) -> Assertions:
     printed = read(file)
     left = min(box[0] for box, _ in printed[0].words)
     yield left > TITLE, "some content is wider than its page, so Chromium scaled down all pages"
+    size = min(code_sizes(file), default=0)
+    yield size >= MIN_CODE_POINTS, f"the smallest code has {size} pt"
     yield from check_page_numbers(printed)
     yield from check_page_fill(printed)
     yield from _complete(volume, " ".join(page.text for page in printed), "PDF")
@@ -125,6 +128,14 @@ def read(file: Path) -> list[Page]:
                     sheet.links.append((box, str(link.A.URI)))
             printed.append(sheet)
     return printed
+
+
+def code_sizes(file: Path) -> list[float]:
+    """Returns the font size, in points, of each line of code that ends a statement."""
+    xml = process.run(["pdftohtml", "-xml", "-i", "-stdout", "-zoom", "2", file]).output
+    sizes = dict(re.findall(r'<fontspec id="(\d+)" size="(\d+)" family="[^"]*JetBrains', xml))
+    fonts = re.findall(r'font="(\d+)">[^<]*\);</text>', xml)
+    return [int(sizes[font]) / 2 for font in fonts if font in sizes]
 
 
 def check_page_numbers(printed: list[Page]) -> Assertions:
@@ -173,13 +184,16 @@ def check_page_fill(printed: list[Page]) -> Assertions:
 
 
 def _complete(volume: Volume, text: str, kind: str) -> Assertions:
-    """Checks that the text contains every hint, and every added or removed line of code in full."""
+    """Checks that the text contains every hint, and every unfolded line of a diff in full."""
     letters = _letters(text)
     for chapter in volume.chapters:
         for file in exercise_files.for_chapter(story.load(), chapter):
             for at, hint in enumerate(model.load(file.parent).hints, 1):
                 yield _letters(hint) in letters, f"the {kind} lacks hint {at} of {file.parent.name}"
-        lines = tree.select(volume.edition.page(f"chapters/{chapter.slug}"), "ins", "del")
+        page = volume.edition.page(f"chapters/{chapter.slug}")
+        for folded in tree.select(page, "details.x-fold", "details.fold", ".x-comment"):
+            folded.drop_tree()
+        lines = tree.select(page, "ins", "del")
         lost = [tree.text(line) for line in lines if _letters(tree.text(line)) not in letters]
         yield bool(lines) and not lost, f"the {kind} lacks lines of code: {lost[:3]}"
 

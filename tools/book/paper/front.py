@@ -7,6 +7,7 @@ from datetime import UTC, datetime
 from book.paper import tree, words
 from book.paper.tree import Element
 from book.paper.volume import Volume
+from weave.etcd import links
 
 # The cover's picture: the terms of the entries in three logs, which grow from part to part.
 TERMS = (1, 1, 1, 2, 2, 3, 3, 3, 4, 5, 5)
@@ -39,9 +40,11 @@ def _log(length: int, committed: int) -> Element:
 
 def imprint(volume: Volume) -> Element:
     translate = volume.edition.translate
+    releases = " / ".join(f"{one.name} {one.tag}" for one in links.PINNED.values())
     paragraphs = [
         translate(words.BUILD_DATE, date=datetime.now(UTC).date()) + " " + translate(words.ONLINE),
         translate(words.DIFF_MARKS),
+        translate(words.SOURCES, releases=releases),
         volume.edition.origin,
         volume.edition.on_front_page("div.copyright"),
     ]

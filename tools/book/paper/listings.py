@@ -11,7 +11,6 @@ from book.paper.tree import Element
 
 Run = tuple[str, str]  # a Pygments class (possibly empty) and its text
 MARKS = {"x-add": "+", "x-del": "−", "x-ctx": " ", "x-gap": " "}
-COLUMNS = 100  # the width of the book's code; wider output gets a smaller font before it wraps
 
 
 def rewrite(page: Element, coloured: Container[str]) -> None:
@@ -21,10 +20,8 @@ def rewrite(page: Element, coloured: Container[str]) -> None:
         lines = [_numbered(line, coloured) for line in tree.select(excerpt, ".x-line")]
         tree.replace(excerpt.find("section"), tree.make("div", "listing numbered", *lines))
     for block in tree.select(page, "pre"):
-        rows = _rows(_runs(block, coloured))
-        wide = any(sum(len(text) for _, text in row) > COLUMNS for row in rows)
-        lines = [_line("line", row) for row in rows]
-        tree.replace(block, tree.make("div", "listing plain" + " wide" * wide, *lines))
+        lines = [_line("line", row) for row in _rows(_runs(block, coloured))]
+        tree.replace(block, tree.make("div", "listing plain", *lines))
 
 
 def _numbered(line: Element, coloured: Container[str]) -> Element:

@@ -6,17 +6,20 @@ import json
 import posixpath
 from urllib.parse import unquote, urlsplit
 
-from book.paper import tree, words
+from book.paper import clusters, folds, tree, words
 from book.paper.edition import Edition
 from book.paper.tree import Element
+from weave.etcd import links
 
 SCREEN_ONLY = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
     "raft-recall",
+    "details.background",  # a volume is read in order, and ends with the glossary
 )
 KEPT_ATTRIBUTES = {"id", "class", "href", "lang", "colspan", "rowspan", "start", "value"}
 GLOSSARY = "docs/glossary"
+GO_PRIMER = "docs/go-for-cpp"
 
 
 def text_of(edition: Edition, name: str) -> Element:
@@ -24,6 +27,8 @@ def text_of(edition: Edition, name: str) -> Element:
     _blanks(page)
     for element in tree.select(page, *SCREEN_ONLY):
         element.drop_tree()
+    folds.omit_boilerplate(page)
+    clusters.rewrite(page, edition)
     for strip in tree.select(page, "dl.chapter-strip"):
         for download in strip.xpath("div[.//a]"):
             download.drop_tree()
@@ -34,6 +39,9 @@ def text_of(edition: Edition, name: str) -> Element:
     for story in page.xpath(".//cluster-run/ol"):
         story.set("class", "story")  # inside the figure, it would leave no room for the chart
         next(story.iterancestors("figure")).addprevious(story)
+    for comparison in tree.select(page, "div.small-raft"):
+        comparison.tag = "aside"
+        comparison[0].set("class", "aside-title")
     for controls in page.xpath(".//div[@class='figure-controls']"):
         controls.drop_tree()
     for scene in tree.select(page, "raft-scene", "raft-figure", "cluster-run"):
@@ -82,15 +90,21 @@ def rename(page: Element, name: str) -> None:
             link.set("href", "#" + anchor_id(page_name, unquote(to.fragment)))
 
 
-def unfold(page: Element) -> None:
-    for primer in tree.select(page, "details.background"):
-        primer.drop_tree()  # a volume is read in order, and ends with the glossary
-    for fold in tree.select(page, "details"):
-        fold.tag = "div"
-        fold.set("class", "fold")
-        title = fold.find("summary")
-        title.tag = "p"
-        title.set("class", "fold-title")
+def locate_sources(page: Element) -> None:
+    """Adds the file and lines after each link to etcd's source. Within a paragraph, a link to the
+    same file as the previous link gets only the lines."""
+    for paragraph in page.xpath(".//p[.//a][not(span[@class='walk-location'])]"):
+        previous = ""
+        for anchor in tree.select(paragraph, "a"):
+            link = links.from_url(anchor.get("href", ""))
+            if not link:
+                continue
+            is_known = link.path in (previous, tree.text(anchor))
+            if place := link.location.removeprefix(link.path if is_known else ""):
+                note = tree.make("span", "source-location", f" [{place}]")
+                note.tail, anchor.tail = anchor.tail, None
+                anchor.getparent().insert(anchor.getparent().index(anchor) + 1, note)
+            previous = link.path
 
 
 def plain(page: Element) -> None:

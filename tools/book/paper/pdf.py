@@ -11,7 +11,7 @@ from typing import Any
 from urllib.parse import unquote
 
 from book.common.refusal import Refusal
-from book.paper import chromium, front, sheets, tree, words
+from book.paper import chromium, folds, front, sheets, tree, words
 from book.paper.tree import Element
 from book.paper.volume import Heading, Piece, Volume
 
@@ -21,7 +21,7 @@ MAX_PASSES = (
 CONTENTS = "contents"
 TALL = 740  # pixels; a taller picture leaves too little of its page for text
 # Listings (lines) and tables (rows) up to this size stay on one page.
-SHORT_LISTING, SHORT_TABLE = 12, 6
+SHORT_LISTING, SHORT_TABLE = 30, 6
 
 
 def write(volume: Volume, file: Path) -> str:
@@ -65,7 +65,7 @@ def _keep_together(piece: Element) -> None:
         if len(tree.select(table, "tr")) <= SHORT_TABLE:
             table.classes.add("whole")
     for paragraph in tree.select(piece, "p"):
-        if tree.text(paragraph).endswith((":", "：")):
+        if tree.text(paragraph).endswith(folds.COLONS):
             paragraph.classes.add("announces")
     for scene in piece.xpath(f".//figure[div/svg/@height > {TALL}]"):
         scene.classes.add("tall")

@@ -16,8 +16,8 @@ FACES = {
     "sans": ('"Source Sans 3"', '"DejaVu Sans"', "sans-serif"),
     "mono": ('"JetBrains Mono"', '"DejaVu Sans Mono", "DejaVu Sans"', "monospace"),
 }
-# Chromium embeds a subset of a TrueType font, but would convert Noto CJK to outlines.
-CHINESE = '"LXGW WenKai"'
+PALE_RED = re.compile(r"color-mix\(in srgb, red (\d+)%, #ffffff\)")
+HEI = '"WenQuanYi Micro Hei"'  # it also has the rare characters that the Song face lacks
 
 
 def values(edition: Edition, printed: bool) -> dict[str, str]:
@@ -27,12 +27,15 @@ def values(edition: Edition, printed: bool) -> dict[str, str]:
         faces[name] = f"{own}, {signs}, {kind}" if printed else f"{own}, {kind}"
         if printed and edition.language == "zh":
             marks = "" if name == "mono" else '"Chinese marks", '
-            faces[name] = f"{marks}{own}, {CHINESE}, {signs}, {kind}"
+            chinese = f'"Chinese text", {HEI}' if name == "serif" else HEI
+            faces[name] = f"{marks}{own}, {chinese}, {signs}, {kind}"
     return edition.colours | faces | {"p-bg": "#ffffff"}
 
 
 def resolved(css: str, known: Mapping[str, str]) -> str:
-    return re.sub(r"var\(--([\w-]+)(?:,\s*([^()]*))?\)", lambda v: known.get(v[1]) or v[2], css)
+    css = re.sub(r"var\(--([\w-]+)(?:,\s*([^()]*))?\)", lambda v: known.get(v[1]) or v[2], css)
+    # An e-reader without color-mix() would fill the pale red of a figure with black.
+    return PALE_RED.sub(lambda mix: "rgb(100%, {0}%, {0}%)".format(100 - int(mix[1])), css)
 
 
 def faces(edition: Edition) -> dict[str, str]:
@@ -54,6 +57,8 @@ def tokens(edition: Edition) -> dict[str, str]:
 
 def sheet(edition: Edition, *names: str, printed: bool) -> str:
     """Concatenates the font rules, the syntax colours and the style sheets in `names`."""
+    if printed and edition.language == "zh":
+        names = ("chinese", *names)
     own = "\n".join((FOLDER / f"{name}.css").read_text("utf-8") for name in names)
     code = [f".listing .{name} {{ color: {colour}; }}" for name, colour in tokens(edition).items()]
     return "\n".join([*faces(edition).values(), *code, resolved(own, values(edition, printed))])

@@ -6,7 +6,7 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.paper import answers, listings, pages, pictures, sheets, tree, words
+from book.paper import answers, folds, listings, pages, pictures, sheets, tree, words
 from book.paper.edition import SHELF, Edition
 from book.paper.tree import Element
 from weave.etcd import links
@@ -72,6 +72,7 @@ class Volume:
             page = pages.text_of(self.edition, name)
             listings.rewrite(page, coloured)
             painter.rewrite(page)
+            pages.locate_sources(page)
             pages.rename(page, name)
             return page
 
@@ -87,6 +88,8 @@ class Volume:
             page = read(name)
             back.take(page, chapter.number, f"{chapter.number} · {tree.text(page.find('h1'))}")
             pieces.append(_piece(page, pages.anchor_id(name), "chapter", str(chapter.number)))
+        if self.edition.has(name := pages.GO_PRIMER):
+            pieces.append(_piece(read(name), pages.anchor_id(name), "back"))
         pieces += [_piece(page, f"{page.get('id')}-all", "back") for page in back.pieces()]
         pieces.append(_piece(read(pages.GLOSSARY), pages.anchor_id(pages.GLOSSARY), "back terms"))
         if any(tree.select(piece.body, "figure.x-etcd") for piece in pieces):
@@ -107,7 +110,7 @@ def _etcd_licence(edition: Edition) -> Element:
 
 
 def _piece(page: Element, anchor: str, classes: str, number: str = "") -> Piece:
-    pages.unfold(page)
+    folds.expand(page)
     pages.plain(page)
     below = () if "terms" in classes else tuple(_headings(page))
     heading = Heading(anchor, tree.text(page.find("h1")), below, number)

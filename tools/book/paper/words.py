@@ -21,6 +21,11 @@ DIFF_MARKS = N_(
     "In code listings, a plus marks a line that the chapter adds, and a minus marks a line that "
     "it removes. Long lines wrap with an indent."
 )
+SOURCES = N_(
+    "Routine code, such as includes and declarations, is omitted. Square brackets after a link "
+    "give its file and lines in {releases}. Lines without a file are in the file that was named "
+    "last."
+)
 ETCD_LICENCE = N_("Licence of etcd’s source")
 ETCD_CREDIT = N_(
     "The listings from etcd are the work of the etcd Authors. The following licence applies to "

@@ -540,7 +540,8 @@ PRINTING = (  # the tests have these two already
 )
 CHINESE = (
     _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True),
-    _need("fonts-lxgw-wenkai", "Chinese fonts for print", "Chinese text uses a fallback font"),
+    _need("fonts-arphic-gbsn00lp", "a Song face for print", "Chinese text uses a fallback font"),
+    _need("fonts-wqy-microhei", "a Hei face for print", "Chinese headings use a fallback font"),
 )
 PRINT_VALIDATORS = (
     _need("epubcheck", "validates EPUB files", "the check `paper` is skipped"),
@@ -625,8 +626,8 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "text": TEXT + WATCH,
     "read": TEXT + WATCH + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,
-    "paper": PAPER + PRINTING,
-    "paper-zh": PAPER + PRINTING + CHINESE,
+    "paper": NODE + PAPER + PRINTING,
+    "paper-zh": NODE + PAPER + PRINTING + CHINESE,
     "package": COMPILE + HTTP + STORE + PACKING,
     "bare": BROWSER + NPM + DEBOOTSTRAP,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER + OPENSSL,

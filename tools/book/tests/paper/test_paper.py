@@ -5,18 +5,20 @@ import os
 import re
 import shutil
 import zipfile
+from pathlib import Path
 
 import pytest
 
 from book.checks import paper
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.paper import chromium, commands, epub, front, shelf, tree
+from book.paper import chromium, commands, epub, front, sheets, shelf, tree
 from book.paper.edition import Edition
 from book.paper.volume import Volume
 from book.site.editions import LANGUAGE_VARIABLE
 from book.translation import editions
 from weave import story
+from weave.etcd import links
 
 PART = [chapter for chapter in story.load().chapters if chapter.part == 1]
 STYLES = "".join(path.read_text() for path in (ROOT / "tools").glob("*/static/*.css"))
@@ -38,6 +40,7 @@ CHAPTER = """<h1>Title<a class="headerlink" href="#top">§</a></h1>
 <section id="build"><h2>Build it</h2><p><a href="../docs/glossary.html#term-log">log</a>,
 <a href="channels.html#build">there</a>, <a href="ready.html">Ready</a>,
 <a href="https://etcd.io/">etcd</a></p>
+<p>The type changes:</p>
 <details class="x-fold"><summary>Routine</summary><figure class="excerpt"><figcaption>a.cpp
 <div class="x-tabs"><button>diff</button></div></figcaption><section><pre><code
 ><del class="x-line x-del" data-o="7">  <span class="k">int</span> <span class="n">a</span>;
@@ -129,6 +132,81 @@ def test_only_a_volume_that_shows_etcds_source_ends_with_its_licence(site, piece
     _, chapter, *_, licence = Volume(Edition(site), 1, PART[:2]).pieces(printed=True)
     assert tree.text(licence.body).endswith("The <terms>.")
     assert chapter.body.xpath(".//figcaption/a/@href") == [f"#{licence.heading.anchor}"]
+
+
+def printed_text(site: Path, body: str, name: str = "chapters/channels") -> str:
+    """Returns the text of a volume in which a page has this HTML."""
+    page = f'<div id="content"><section><h1>Title</h1>{body}</section></div>'
+    (site / f"{name}.html").write_text(page, encoding="utf-8")
+    volume = Volume(Edition(site), 1, PART[1:2])
+    return " ".join(tree.text(piece.body) for piece in volume.pieces(printed=True))
+
+
+def excerpt(code: str) -> str:
+    line = f'<ins class="x-line x-add">{code}</ins>'
+    return f'<figure class="excerpt"><section><pre>{line}</pre></section></figure>'
+
+
+def fold(inside: str, kind: str = "x-fold") -> str:
+    return f'<details class="{kind}"><summary>More</summary><div>{inside}</div></details>'
+
+
+FIELDS = fold(excerpt("Term term_; // MARK"))
+FILES = '<table class="b-map"><tr><td><p>MARK</p></td></tr></table>'
+
+
+@pytest.mark.parametrize(
+    "body, is_printed",
+    [
+        (f"<p>Done.</p>{FIELDS}", False),
+        (f"<p>Done.</p>{fold(FIELDS * 3, 'x-fold x-rest')}", False),
+        (f"<p>Done.</p>{fold(FILES, 'x-fold x-rest')}", False),
+        (f"<p>The class:</p>{FIELDS}{excerpt('class Raft;')}", False),
+        (f"{excerpt('++term_;')}<p><code>term_</code> grows.</p>{FIELDS}", False),
+        (f"{FIELDS}<p><code>term_</code> grows.</p>", True),
+        (f"<p>字段如下：</p>{FIELDS}", True),
+        (f"<p>The fields are folded below.</p>{FIELDS}", True),
+        (fold(f"<p>Why.</p>{excerpt('MARK')}", "fold"), True),
+        (fold('<dl class="chapter-strip"><dd>MARK</dd></dl>', "x-fold x-rest"), True),
+    ],
+)
+def test_a_fold_is_printed_if_the_text_needs_it(site: Path, body: str, is_printed: bool) -> None:
+    assert ("MARK" in printed_text(site, body)) == is_printed
+
+
+def test_a_link_to_etcd_is_followed_by_its_file_and_lines(site: Path) -> None:
+    first, second = (links.parse(target).url for target in ("raft.go#L5-L9", "raft.go#L20"))
+    body = f'<p>It <a href="{first}">saves</a>, and <a href="{second}">sends</a>.</p>'
+    assert "It saves [raft.go:5–9], and sends [:20]." in printed_text(site, body)
+
+
+def test_a_volume_has_the_primer_on_go(site: Path) -> None:
+    assert "Slices" in printed_text(site, "<p>Slices</p>", "docs/go-for-cpp")
+
+
+def test_a_cluster_needs_an_intact_core_and_is_a_chart_without_one(site: Path) -> None:
+    body = '<figure><raft-scene name="intro" plain>The chart</raft-scene></figure>'
+    assert "The chart" in printed_text(site, body)
+    (site / "_static/play").mkdir()
+    (site / "_static/play/core.wasm").write_text("damaged")
+    with pytest.raises(Refusal, match="cluster pictures cannot be drawn: WebAssembly"):
+        printed_text(site, body)
+
+
+def test_chinese_text_is_set_in_song_and_labels_in_hei(site: Path) -> None:
+    write_pages(site / "zh")
+    edition = Edition(site, editions.named("zh"))
+    faces = sheets.values(edition, printed=True)
+    assert faces["serif"].index("Chinese text") < faces["serif"].index("Hei")
+    assert "Hei" in faces["sans"] and "Chinese text" not in faces["sans"]
+    assert '"Chinese text";\n  src: local("AR PL Sungti' in sheets.sheet(edition, printed=True)
+
+
+def test_a_mixed_colour_is_computed_for_e_readers() -> None:
+    (mix,) = re.findall(
+        r"fill: (color-mix.*);", (ROOT / "tools/site/static/picture.css").read_text()
+    )
+    assert sheets.resolved(mix, {"p-bg": "#ffffff"}) == "rgb(100%, 72%, 72%)"
 
 
 def test_a_picture_needs_no_style_sheet(pieces):

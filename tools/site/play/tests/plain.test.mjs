@@ -1,6 +1,8 @@
 // Tests the scenes' animated cluster: its frames, and its captions for beginners.
 import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
 import { test } from "node:test";
+import { fileURLToPath } from "node:url";
 import { picture } from "../js/animation/view.js";
 import { Beginner } from "../js/beginner.js";
 import { Notation, frameOf } from "../js/frame.js";
@@ -42,6 +44,25 @@ test("the still picture of the partition shows the wall, two leaders and their l
     ],
   );
   assert.deepEqual(logs(frame), ["1 lemon", "1 ,2 plum", "1 ,2 plum"]);
+});
+
+test("paper shows the open boxes, the commit notice, and both states of the partition", () => {
+  const path = (name) => fileURLToPath(new URL(name, import.meta.url));
+  const names = ["intro_three_servers", "intro_partition"];
+  const files = names.map((name) => path(`../../../../diagrams/scenarios/${name}.txt`));
+  const command = [path("../still_cluster.mjs"), process.env.BOOK_MODULE, "", ...files];
+  const [write, partition] = JSON.parse(execFileSync(process.execPath, command));
+  const boxes = write.pictures[0].match(/<rect[^>]*><text[^>]*>apple</g);
+  assert.deepEqual(
+    boxes.map((box) => box.includes("f-dot")),
+    [true, false, false],
+  );
+  assert.match(write.pictures[0], />commit notice/);
+  assert.deepEqual(write.story, story(session(names[0]).run));
+  assert.deepEqual(
+    partition.pictures.map((svg) => svg.includes(">lemon<")),
+    [true, false],
+  );
 });
 
 test("a write is described in plain sentences", () => {
