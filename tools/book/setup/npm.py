@@ -97,3 +97,5 @@ def install(options: list[str]) -> None:
         else:
             step.ok = False
             step.note = f"failed: {IN_PAGE}, and pages are not tested; see build/setup/npm.log"
+            if done.timed_out:
+                step.note += "; on a slow network, choose a mirror with `npm config set registry`"
