@@ -1,4 +1,4 @@
-// Requires the right chapter as the first result for 90 % of each set in queries.json. A query
+// Requires the right page as the first result for 90 % of each set in queries.json. A query
 // lists several chapters if each of them teaches the topic. BOOK_QUERIES names another file of
 // queries, for a translated edition. To test any built site:
 //
@@ -15,10 +15,14 @@ const sets = JSON.parse(readFileSync(file, "utf8"));
 const engine = searchOf(process.env.BOOK_SITE ?? "build/site");
 
 for (const [name, queries] of Object.entries(sets))
-  test(`the right chapter comes first: ${name}`, (t) => {
+  test(`the right page comes first: ${name}`, (t) => {
     const misses = Object.entries(queries).flatMap(([query, wanted]) => {
       const first = engine.search(query).pages[0]?.record.url ?? "nothing";
-      const right = [wanted].flat().some((slug) => first === `chapters/${slug}.html`);
+      const right = [wanted]
+        .flat()
+        .some((slug) =>
+          [`chapters/${slug}.html`, `docs/${slug}.html`, `${slug}.html`].includes(first),
+        );
       return right ? [] : [`"${query}" finds ${first} instead of ${wanted}`];
     });
     const total = Object.keys(queries).length;

@@ -84,3 +84,8 @@ test("the site's search finds 98 % of the index's entries in one of their sectio
   t.diagnostic(`${names.length - missed.length} of ${names.length}`);
   assert.ok(names.length > 1000 && missed.length < 0.02 * names.length, JSON.stringify(missed));
 });
+
+test("a flag that chapters mention in passing, or never, leads to its description", () => {
+  for (const flag of ["--heartbeat-interval", "--peer-crl-file"])
+    assert.match(first(flag, built), /^(docs.reference.(flags|tls)|chapters.elections).html#./);
+});

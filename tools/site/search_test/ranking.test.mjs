@@ -97,3 +97,37 @@ test("a query without a known word finds nothing", () => {
   for (const query of ["", "  ", "the", '"', "(*+[", "zzzzqq", "constructor", "__proto__"])
     assert.deepEqual(found(query, [page("it", { text: "lease" })]), [], query);
 });
+
+const manual = (terms) => page("manual", { kind: "manual", terms });
+
+test("a task finds the manual in any order and wording, and a concept finds the chapter", () => {
+  const chapter = page("chapter", { title: "Members", text: "replace failed member ".repeat(9) });
+  const records = [chapter, manual(["replace a failed member"])];
+  const synonyms = ["member node", "failed dead"].map((group) => group.split(" "));
+  for (const query of ["member failed, how to replace it", "replace a dead etcd node"])
+    assert.equal(found(query, records, synonyms)[0], "manual", query);
+  assert.equal(found("member", records)[0], "chapter");
+});
+
+test("Chinese words are found in another order", () => {
+  const records = [page("it", { text: "数据：先备份，再恢复" })];
+  assert.deepEqual(found("把数据备份恢复", records), ["it"]);
+});
+
+test("a Chinese query of stop words alone finds the page that lists it", () => {
+  assert.deepEqual(found("源码解析", [manual(["源码解析"])]), ["manual"]);
+});
+
+test("a typing mistake in an ending is repaired", () => {
+  const records = [page("it", { text: "linearizability" }), page("no", { text: "linearizably" })];
+  assert.equal(found("linearizabilty", records)[0], "it");
+});
+
+test("a result quotes the exercises only if no other section has the query", () => {
+  const sections = [
+    { anchor: "how", text: "nextIndex" },
+    { anchor: "exercises", text: "nextIndex nextIndex quiz" },
+  ];
+  assert.deepEqual(SiteSearch.quotable({ sections }, ["next", "index"]), [sections[0]]);
+  assert.deepEqual(SiteSearch.quotable({ sections }, ["quiz"]), sections);
+});

@@ -28,6 +28,15 @@ TIMES_PAGE = "docs/reference/chapter-times"
 ONLY_PASSED = re.compile(r"(\[=+\].*\n)?\[  PASSED  \].*")  # GoogleTest's brief report
 
 
+def search_terms(listed: str, title: str = "") -> list[str]:
+    """A translated page is also found by its English terms and title."""
+    if words.translating():
+        translated = words.text(listed, "search terms; add the synonyms that readers type")
+        listed = ",".join([translated, listed, title.replace(":", ",")])
+    terms = (" ".join(term.split()) for term in re.split("[,，、]", listed))
+    return list(dict.fromkeys(term for term in terms if term))
+
+
 class ChapterDirective(base.WeaveDirective):
     """The opening: number, promise, and the status strip."""
 
@@ -52,7 +61,7 @@ class ChapterDirective(base.WeaveDirective):
             )
         stages = history.stages_of(chapter)
         opening = nodes.container(classes=["chapter-opening"])
-        opening["terms"] = self._search_terms(chapter)
+        opening["terms"] = search_terms(self.options.get("terms", ""), chapter.title)
         opening += base.raw(
             f'<p class="chapter-number"><span class="chapter-part">Part '
             f'{chapter.part}</span> <span class="chapter-n">{chapter.number}'
@@ -81,15 +90,6 @@ class ChapterDirective(base.WeaveDirective):
         facts += base.folded(_("Code and tests"), base.raw(self._strip(chapter, stages, effort)))
         opening += facts
         return [opening]
-
-    def _search_terms(self, chapter: Chapter) -> list[str]:
-        """A translated chapter is also found by its English terms and title."""
-        listed = self.options.get("terms", "")
-        if words.translating():
-            translated = words.text(listed, "search terms; add the synonyms that readers type")
-            listed = ",".join([translated, listed, chapter.title.replace(":", ",")])
-        terms = (" ".join(term.split()) for term in re.split("[,，、]", listed))
-        return list(dict.fromkeys(term for term in terms if term))
 
     def _strip(self, chapter: Chapter, stages: list[Stage], effort: times.Effort) -> str:
         history = base.history()

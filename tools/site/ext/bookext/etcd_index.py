@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import posixpath
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Iterator, Mapping
 from html import escape
 from itertools import groupby
 from typing import Any
@@ -16,6 +16,7 @@ from bookext import etcd_mentions
 from bookext.etcd_mentions import Location, Name
 from bookext.nodes import raw
 from weave.etcd import links, origins
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 INDEX = "docs/etcd-index"
@@ -25,14 +26,23 @@ Address = Callable[[Location], str]
 
 
 class EtcdIndex(SphinxDirective):
-    """Marks the place of one list, which is filled in when all chapters have been read."""
+    """Marks the place of one list, which is filled in when all chapters have been read.
+
+    A message that was not found in etcd's source is ours, unless a line of the content, in the
+    form `PROGRAM: START OF THE MESSAGE`, names its program.
+    """
 
     required_arguments = 1
+    has_content = True
 
     def run(self) -> list[nodes.Node]:
         if self.arguments[0] not in KINDS:
             raise self.error(f"the index has no such list; write one of {', '.join(KINDS)}")
-        return [nodes.container(etcd_index=self.arguments[0])]
+        rows = [line.partition(": ") for line in self.content if line]
+        programs = {start: program for program, _colon, start in rows}
+        if "" in programs:
+            raise self.error(f"`{programs['']}` names no message; write PROGRAM: MESSAGE")
+        return [nodes.container(etcd_index=self.arguments[0], programs=programs)]
 
 
 def package_of(path: str) -> str:
@@ -40,7 +50,17 @@ def package_of(path: str) -> str:
     return posixpath.dirname(f"{links.Link(path).repository}/{path}")
 
 
-def _row(name: Name, locations: list[Location], address: Address) -> str:
+def _mark(name: Name, programs: Mapping[str, str]) -> str:
+    """Returns the HTML that names a message's program, unless that is etcd."""
+    if name.kind != "message" or name.path:
+        return ""
+    listed = (program for start, program in programs.items() if name.text.startswith(start))
+    # Translators: marks a message of this book's programs in the index
+    program = next(listed, _("ours"))
+    return "" if program == "etcd" else f' <span class="etcd-program">{escape(program)}</span>'
+
+
+def _row(name: Name, locations: list[Location], address: Address, mark: str) -> str:
     """Returns a list item: the name, linked to its best section, and the numbers of chapters."""
 
     def link(location: Location, text: str) -> str:
@@ -51,41 +71,48 @@ def _row(name: Name, locations: list[Location], address: Address) -> str:
     numbers = ", ".join(
         link(location, str(chapter.number)) for location, chapter in chapters if chapter
     )
-    return f"<li>{code} <span>{numbers}</span></li>"
+    return f"<li>{code}{mark} <span>{numbers}</span></li>"
 
 
 def _sort_key(name: Name) -> str:
     return (name.short if name.kind == "function" else name.text).lstrip("…-[ ").lower()
 
 
-def _list(entries: dict[Name, list[Location]], names: list[Name], address: Address) -> str:
+def _list(
+    entries: dict[Name, list[Location]],
+    names: list[Name],
+    address: Address,
+    programs: Mapping[str, str],
+) -> str:
     names = sorted(names, key=lambda name: (_sort_key(name), name))
-    return f"<ul>{''.join(_row(name, entries[name], address) for name in names)}</ul>"
+    rows = (_row(name, entries[name], address, _mark(name, programs)) for name in names)
+    return f"<ul>{''.join(rows)}</ul>"
 
 
 def _by_file(
     entries: dict[Name, list[Location]], names: list[Name], address: Address
 ) -> Iterator[str]:
-    """Yields the HTML by package and file. The Raft library comes first, as in the book."""
+    """Yields a fold for each package. The Raft library comes first, as in the book."""
     names = sorted(
         names, key=lambda n: (package_of(n.path)[:4] != "raft", package_of(n.path), n.path)
     )
     packages = {p: list(group) for p, group in groupby(names, lambda name: package_of(name.path))}
-    jumps = (f'<a href="#{nodes.make_id(package)}">{package}</a>' for package in packages)
-    yield f'<nav class="etcd-packages">{" ".join(jumps)}</nav>'
     for package, declared in packages.items():
-        yield f'<h3 id="{nodes.make_id(package)}">{package}</h3>'
+        yield f'<details><summary id="{nodes.make_id(package)}">{package}</summary>'
         for path, group in groupby(declared, lambda name: name.path):
-            yield f'<h4><a href="{links.Link(path).url}">{posixpath.basename(path)}</a></h4>'
-            yield _list(entries, list(group), address)
+            yield f'<h3><a href="{links.Link(path).url}">{posixpath.basename(path)}</a></h3>'
+            yield _list(entries, list(group), address, {})
+        yield "</details>"
 
 
-def html(entries: dict[Name, list[Location]], group: str, address: Address) -> str:
+def html(
+    entries: dict[Name, list[Location]], group: str, address: Address, programs: Mapping[str, str]
+) -> str:
     names = [name for name in entries if f"{name.kind}s" == group]
     if group == "functions":
         body = "\n".join(_by_file(entries, names, address))
     else:
-        body = _list(entries, names, address)
+        body = _list(entries, names, address, programs)
     return f'<div class="etcd-index is-{group}">{body}</div>'
 
 
@@ -100,7 +127,7 @@ def link_literals(
 
     best = {
         spelling(name): next(
-            location for location in locations if location.page not in LINKING_PAGES
+            location for location in locations if location.page.startswith("chapters/")
         )
         for name, locations in entries.items()
     }
@@ -124,7 +151,7 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
     link_literals(doctree, entries, address)
     for box in list(doctree.findall(nodes.container)):
         if "etcd_index" in box:
-            box.replace_self(raw(html(entries, box["etcd_index"], address)))
+            box.replace_self(raw(html(entries, box["etcd_index"], address, box["programs"])))
 
 
 def _outdated(app: Sphinx, env: Any) -> list[str]:

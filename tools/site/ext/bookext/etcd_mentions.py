@@ -6,7 +6,7 @@ The index of etcd, the search and the links on the reference pages all come from
 from __future__ import annotations
 
 import re
-from collections import Counter, defaultdict
+from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import Path
@@ -30,8 +30,11 @@ MIN_WORDS = 3
 LINKED, IN_CALL_PATH, NAMED, IN_TABLE, IN_OUR_CODE, IN_REVIEW = 4.0, 2.0, 1.0, 0.4, 0.25, 0.1
 OPENS_SENTENCE = 2.0  # added if the name is the subject of its sentence
 SUBJECT = 6.0  # added to a chapter that lists the name among its terms
+IN_FLAG_LIST = 1.5  # a flag's description says more than one mention in passing
+ON_TOPIC = 4.0  # added to a section whose anchor or page has all of a flag's words in its name
 PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 FLAGS_PAGE = "docs/reference/flags"
+MESSAGES_PAGE = "docs/reference/messages"  # its remedies use flags without explaining them
 REVIEW_SECTIONS = {"self-check", "exercises", "references"}
 
 
@@ -160,21 +163,33 @@ def _merged(found: list[Mention]) -> list[Mention]:
     return [(longest[n.short] if n.kind == "message" else n, at, w) for n, at, w in found]
 
 
+def _topic_share(flag: str, location: Location) -> float:
+    """The share of a flag's words in a section's address, which is English in every edition."""
+    wanted = flag.strip("-").split("-")
+    address = re.split("[/-]", f"{location.page}-{location.anchor}")
+    return sum(word in address or f"{word}s" in address for word in wanted) / len(wanted)
+
+
 def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, list[Location]]:
     """Each name's best section in every page that uses it, the best page first.
 
     Of two equal candidates, the earlier in `found` wins.
     """
-    weights: defaultdict[Name, Counter[Location]] = defaultdict(Counter)
+    weights: defaultdict[Name, dict[Location, float]] = defaultdict(lambda: defaultdict(float))
     for name, location, weight in _merged(found):
-        weights[name][location] += weight  # type: ignore[assignment]
+        weights[name][location] += weight
     result = {}
     for name, sections in weights.items():
         best: dict[str, Location] = {}
         total: defaultdict[str, float] = defaultdict(float)
-        for location, weight in sections.items():
-            total[location.page] += weight
-            if weight > sections[best.setdefault(location.page, location)]:
+        for location in sections:
+            if name.kind == "flag":
+                # Many chapters mention a flag in passing, so only a page's best section counts.
+                sections[location] += ON_TOPIC * _topic_share(name.text, location)
+                total[location.page] = max(total[location.page], sections[location])
+            else:
+                total[location.page] += sections[location]
+            if sections[location] > sections[best.setdefault(location.page, location)]:
                 best[location.page] = location
         for page in total:
             total[page] += SUBJECT * (name.short.lower().lstrip("-") in terms.get(page, ()))
@@ -182,17 +197,21 @@ def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, li
     return result
 
 
-def entries(env: Any) -> dict[Name, list[Location]]:
-    """The index of the chapters that this build has read."""
+def entries(env: Any, all_flags: bool = False) -> dict[Name, list[Location]]:
+    """The index of the chapters that this build has read. The manual's sections also compete for
+    a flag. `all_flags` adds the flags that no chapter mentions."""
     pages = [chapter.page.removesuffix(".rst") for chapter in base.history().story.chapters]
     metadata = {page: env.metadata[page] for page in pages if page in env.metadata}
     found = [mention for one in metadata.values() for mention in one.get("etcd_mentions", ())]
-    # The flag reference explains a flag better than a chapter's table does.
+    manual = [m for page in sorted(env.metadata) for m in env.metadata[page].get("flags", ())]
     if FLAGS_PAGE in env.found_docs:
-        used = {name for name, _, _ in found}
         for flag in flags.flags(Path(env.srcdir)):
-            if (name := Name("flag", f"--{flag.name}")) in used:
-                found.append((name, Location(FLAGS_PAGE, f"{flag.status}-flags", ""), 0.9 * NAMED))
+            row = Location(FLAGS_PAGE, f"{flag.status}-flags", "")
+            # The row of any other flag says why we lack it, and not what it does.
+            weight = IN_FLAG_LIST if flag.status == "implemented" else 0.9 * NAMED
+            manual.append((Name("flag", f"--{flag.name}"), row, weight))
+    used = {name for name, _, _ in found}
+    found += [mention for mention in manual if all_flags or mention[0] in used]
     return ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
 
 
@@ -207,6 +226,9 @@ def _collect(app: Sphinx, doctree: nodes.document) -> None:
         }
         found = mentions(page, doctree, origins.recorded(Path(app.srcdir)))
         app.env.metadata[page].update(etcd_mentions=found, etcd_terms=terms)
+    elif "tasks" in app.env.metadata[page] and page != MESSAGES_PAGE:
+        found = mentions(page, doctree, {})
+        app.env.metadata[page]["flags"] = [one for one in found if one[0].kind == "flag"]
 
 
 def setup(app: Sphinx) -> None:

@@ -16,12 +16,14 @@ from urllib.parse import urljoin
 from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
+from sphinx.util.docutils import SphinxDirective
 
 from bookext import etcd_mentions, symbols
 from weave.etcd import origins
 from weave.files import GENERATED, write_if_changed
 from weave.pages.words import _
 from weave.sphinx_ext import base
+from weave.sphinx_ext.page import search_terms
 
 Record = dict[str, Any]
 
@@ -43,6 +45,17 @@ SKIPPED_CLASSES = {
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
 }
 MAX_SUMMARY = 160  # characters of a symbol's comment
+
+
+class SearchTerms(SphinxDirective):
+    """Lists the tasks that a page of the docs answers, in the words that readers type."""
+
+    required_arguments = 1
+    final_argument_whitespace = True
+
+    def run(self) -> list[nodes.Node]:
+        self.env.metadata[self.env.docname]["tasks"] = search_terms(self.arguments[0])
+        return []
 
 
 def _fragments(node: nodes.Node) -> Iterator[str]:
@@ -139,7 +152,7 @@ def synonyms(app: Sphinx) -> list[list[str]]:
 
 def names(app: Sphinx) -> Iterator[Record]:
     """Yields the index of etcd for names.js. Of equal names, the most widely used comes first."""
-    entries = etcd_mentions.entries(app.env)
+    entries = etcd_mentions.entries(app.env, all_flags=True)
     for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
         record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}
         if name.kind == "message":
@@ -161,6 +174,8 @@ def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
     if _is_written(app, docname):
         url = app.builder.get_target_uri(docname)
         found = records(docname, app.env.titles[docname].astext(), url, doctree)
+        if tasks := app.env.metadata[docname].get("tasks"):
+            found[0].update(kind="manual", terms=tasks)
         lines = (json.dumps(one, ensure_ascii=False, separators=(",", ":")) for one in found)
         write_if_changed(_stored(app, docname), ",\n".join(lines))
 
@@ -184,6 +199,7 @@ def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
 
 
 def setup(app: Sphinx) -> None:
+    app.add_directive("search-terms", SearchTerms)
     app.add_css_file("search.css")
     app.connect("builder-inited", _disable_sphinx_search)
     app.connect("doctree-resolved", _store)

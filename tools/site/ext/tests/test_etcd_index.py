@@ -1,5 +1,6 @@
 """The index of etcd: which names it takes from a chapter, and where each name leads."""
 
+import re
 import sys
 from pathlib import Path
 
@@ -96,7 +97,32 @@ def test_our_function_with_the_name_of_an_unrelated_one_in_etcd_is_not_listed():
 def test_a_reference_table_links_the_names_in_its_first_column():
     cells = [nodes.entry("", nodes.paragraph("", "", code(text))) for text in ("--name", "--name")]
     row = nodes.row("", *cells)
-    entries = {Name("flag", "--name"): [Location("server", "flags", "Flags")]}
+    entries = {Name("flag", "--name"): [Location("chapters/server", "flags", "Flags")]}
     etcd_index.link_literals(row, entries, lambda section: f"{section.page}#{section.anchor}")
     links_by_cell = [[a["refuri"] for a in cell.findall(nodes.reference)] for cell in row]
-    assert links_by_cell == [["server#flags"], []]
+    assert links_by_cell == [["chapters/server#flags"], []]
+
+
+def test_a_flag_leads_to_the_section_on_its_topic_and_not_to_scattered_mentions() -> None:
+    tour = [section(anchor, code("--snapshot-count")) for anchor in "abc"]
+    found = index(tour=tour, server=[section("taking-snapshots", code("--snapshot-count"))])
+    assert found[Name("flag", "--snapshot-count")][0] == "server#taking-snapshots"
+
+
+@pytest.mark.parametrize(
+    "name, marks",
+    [
+        (Name("message", "lost leader", "node.go"), []),
+        (Name("message", "the record is corrupt"), ["ours"]),
+        (Name("message", "too old resource version"), ["Kubernetes"]),
+        (Name("message", "Failed to reproduce"), []),
+        (Name("flag", "--name"), []),
+    ],
+)
+def test_a_message_that_is_not_etcds_is_marked(
+    name: Name, marks: list[str], monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setattr("weave.sphinx_ext.base.chapter_of", lambda _: None)
+    programs = {"too old": "Kubernetes", "Failed": "etcd"}
+    html = etcd_index.html({name: [Location("a", "b", "c")]}, f"{name.kind}s", str, programs)
+    assert re.findall(r'"etcd-program">(\w+)', html) == marks

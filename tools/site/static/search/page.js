@@ -88,7 +88,10 @@
     const { section, start } =
       isAbout && !anchor
         ? { section: record.sections[0], start: 0 }
-        : bestSection(named.length ? named : record.sections, wanted);
+        : bestSection(
+            named.length ? named : globalThis.SiteSearch.quotable(record, wanted),
+            wanted,
+          );
     if (section.anchor) {
       const link = element("a", { href: `${record.url}#${section.anchor}` }, section.heading);
       created.append(element("p", { className: "search-section" }, link));

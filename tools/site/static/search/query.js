@@ -3,9 +3,10 @@
 (() => {
   "use strict";
 
-  const { compounds, pieces, stem, tokens } = globalThis.SearchWords;
+  const { HAN, compounds, hanRuns, pieces, stem, tokens } = globalThis.SearchWords;
   const SYNONYM_WEIGHT = 0.8;
-  const MAX_VARIANTS = 24;
+  const LOOSE_WEIGHT = 0.9; // of a variant that omits tokens
+  const MAX_VARIANTS = 32;
   const MIN_PART = 3; // letters in each half of a word that is split in two
 
   /** Returns `list` with the first occurrence of `from` replaced by `to`, or null without one. */
@@ -14,9 +15,18 @@
     return at < 0 ? null : [...list.slice(0, at), ...to, ...list.slice(at + from.length)];
   }
 
+  /** The words that result from deleting, inserting or replacing a letter, or swapping two. */
+  const oneEditAway = (word) =>
+    [...word].flatMap((letter, at) => {
+      const [head, tail] = [word.slice(0, at), word.slice(at + 1)];
+      const middles = [..."abcdefghijklmnopqrstuvwxyz"].flatMap((other) => [other, letter + other]);
+      const swapped = head + tail.slice(0, 1) + letter + tail.slice(1);
+      return [swapped, ...["", ...middles].map((middle) => head + middle + tail)];
+    });
+
   class QueryReader {
     /**
-     * `vocabulary` is the set of all tokens of the site, `synonyms` a list of groups of phrases,
+     * `vocabulary` counts each token of the site, `synonyms` is a list of groups of phrases,
      * and `suggest(token)` returns a token of the site that completes or corrects an unknown one.
      */
     constructor(vocabulary, synonyms, suggest) {
@@ -27,18 +37,50 @@
       this.suggest = suggest;
     }
 
-    variants(query) {
+    variants(typed) {
+      const rest = typed.replace(/\betcd\b/gi, ""); // in "etcd 源码解析", only stop words
+      const query = tokens(typed).join() === "etcd" && tokens(rest).length ? rest : typed;
       const found = new Map();
       const add = (list, weight) => {
         if (list?.length && !found.has(list.join(" ")))
           found.set(list.join(" "), { tokens: list, weight });
       };
       for (const list of this.spellings(query)) add(list, 1);
-      for (const spelling of [...found.values()])
+      add(this.keywords(query), LOOSE_WEIGHT);
+      // The loop also visits the variants that it adds, so that several words get a synonym.
+      for (const spelling of found.values()) {
+        if (found.size >= MAX_VARIANTS || spelling.weight < SYNONYM_WEIGHT) break;
+        const weight = SYNONYM_WEIGHT * (spelling.weight > SYNONYM_WEIGHT ? 1 : LOOSE_WEIGHT);
         for (const group of this.synonyms)
           for (const from of group)
-            for (const to of group) add(replaced(spelling.tokens, from, to), SYNONYM_WEIGHT);
+            for (const to of group) add(replaced(spelling.tokens, from, to), weight);
+      }
       return [...found.values()].slice(0, MAX_VARIANTS);
+    }
+
+    /** The query without "etcd", which every page is about, and with Chinese split into words. */
+    keywords(query) {
+      const words = (piece) =>
+        HAN.test(piece) ? hanRuns(piece).flatMap((run) => this.hanWords(run)) : tokens(piece);
+      return pieces(query)
+        .flatMap(words)
+        .filter((token) => token !== "etcd");
+    }
+
+    /**
+     * Splits a run into its most frequent pairs, and single characters. A pair that spans two
+     * words, such as 份恢 in 备份恢复, favours pages that have the words in the same order.
+     */
+    hanWords(run) {
+      const best = [[], [run[0]]].map((words) => ({ words, score: 0 })); // by prefix length
+      for (let end = 2; end <= run.length; end++) {
+        const word = run.slice(end - 2, end);
+        const count = this.vocabulary.get(word) ?? Number(this.synonymTokens.has(word));
+        const score = best[end - 2].score + Math.log(1 + count);
+        const single = { ...best[end - 1], words: [...best[end - 1].words, word[1]] };
+        best.push(score > single.score ? { words: [...best[end - 2].words, word], score } : single);
+      }
+      return best.at(-1).words;
     }
 
     /** The query as typed, with compound words split, and with two adjacent words joined. */
@@ -64,7 +106,18 @@
         const halves = [stem(token.slice(0, cut)), token.slice(cut)];
         if (halves.every((half) => this.vocabulary.has(half))) return halves;
       }
-      return [this.suggest(token) ?? token];
+      const isPrefix = [...this.vocabulary.keys()].some((known) => known.startsWith(token));
+      return [(!isPrefix && this.corrected(token)) || this.suggest(token) || token];
+    }
+
+    /** The most frequent token one typo away. A typo in an ending keeps `stem` from removing it. */
+    corrected(token) {
+      if (!/^[a-z]{5,30}$/.test(token)) return undefined;
+      const count = (each) => this.vocabulary.get(each) ?? 0;
+      return oneEditAway(token.replace(/i$/, "y"))
+        .map(stem)
+        .filter(count)
+        .sort((a, b) => count(b) - count(a))[0];
     }
   }
 

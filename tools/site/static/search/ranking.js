@@ -4,11 +4,15 @@
   "use strict";
 
   const { MiniSearch, NameSearch, QueryReader } = globalThis;
-  const { tokens } = globalThis.SearchWords;
+  const { HAN, tokens } = globalThis.SearchWords;
 
   // Each group has its own index and its own list of results.
-  const GROUPS = { pages: ["chapter", "doc"], glossary: ["term"], api: ["header", "symbol"] };
-  const KIND_WEIGHT = { chapter: 1, doc: 0.4, term: 1, header: 0.7, symbol: 1 };
+  const GROUPS = {
+    pages: ["chapter", "manual", "doc"],
+    glossary: ["term"],
+    api: ["header", "symbol"],
+  };
+  const KIND_WEIGHT = { chapter: 1, manual: 0.9, doc: 0.4, term: 1, header: 0.7, symbol: 1 };
   // A phrase that occurs n times in a field scores weight * n / (n + half).
   const FIELDS = {
     title: { weight: 6, half: 0 },
@@ -22,6 +26,9 @@
   const SUBJECT_WEIGHT = 3; // the query is the part of the title before its colon
   const WORDS_WEIGHT = 4; // of the best BM25 score
   const PAIR_WEIGHT = 0.4; // of two adjacent words of a longer query
+  const TASK_WEIGHT = 20; // the query has the words of a manual's term or heading, in any order
+  const MIN_SIMILARITY = 0.4; // the share of their words that a query and a task have in common
+  const REVIEW = /^(exercises|self-check|references)$/; // sections that explain nothing
   const CUTOFF = 0.04; // results below this share of the best score are dropped
   const MAX_EXACT = 5; // chapters that an exact name moves to the front
   const MIN_PREFIX = 5; // letters
@@ -30,6 +37,9 @@
   const spaced = (list) => ` ${list.join(" ")} `;
   const normalized = (texts) => texts.map((text) => spaced(tokens(text))).join("|");
 
+  /** The words and the single Chinese characters of some tokens. */
+  const units = (list) => new Set(list.flatMap((token) => (HAN.test(token) ? [...token] : token)));
+
   function prepared(record, id, glossary) {
     const { kind, title, label, terms = [], sections = [] } = record;
     const defined = glossary
@@ -37,15 +47,19 @@
       .flatMap((entry) => [entry.title, ...entry.terms]);
     const names = [title, ...title.split(/::|[:,] | and |[：、与]/), ...terms, ...defined];
     const texts = sections.map((section) => section.text);
+    const headings = sections.map((section) => section.heading);
+    const topics = headings.flatMap((heading) => [heading, heading.split(/ and |与/)[0]]);
+    const tasks = kind === "manual" ? [title, ...terms, ...topics] : [];
     return {
       id,
       record,
+      tasks: tasks.map((task) => units(tokens(task))),
       names: new Set(names.map((name) => spaced(tokens(name)))),
       subject: spaced(tokens(title.split(/: |：/)[0])),
       title: normalized([title]),
       terms: normalized(terms),
       defined: normalized(defined),
-      headings: normalized(sections.map((section) => section.heading)),
+      headings: normalized(headings),
       text: normalized(kind === "symbol" ? [...texts, label] : texts), // the label is its header
     };
   }
@@ -73,11 +87,27 @@
     return PAIR_WEIGHT * Math.max(...scores);
   }
 
+  /** A single word is a concept, which a chapter teaches, unless the manual lists it as a term. */
+  function taskScore({ tasks, terms }, list) {
+    if (!tasks.length) return 0;
+    const hasTerm = list.some((token) => terms.split("|").includes(spaced([token])));
+    const least = hasTerm ? 1 / list.length : 0;
+    if (list.length === 1) return TASK_WEIGHT * least;
+    const [wanted, [title]] = [[...units(list)], tasks];
+    const scores = tasks.map((task) => {
+      const shared = wanted.filter((unit) => task.has(unit)).length;
+      const foreign = wanted.filter((unit) => !task.has(unit) && !title.has(unit)).length;
+      const similarity = shared / (task.size + foreign);
+      return shared < 2 || similarity < MIN_SIMILARITY ? 0 : similarity ** 2;
+    });
+    return TASK_WEIGHT * Math.max(least, ...scores);
+  }
+
   function indexOf(entries, vocabulary) {
     const index = new MiniSearch({
       fields: Object.keys(FIELDS),
       tokenize: (text) => text.match(/[^ |]+/g) ?? [],
-      processTerm: (token) => (vocabulary.add(token), token),
+      processTerm: (token) => (vocabulary.set(token, (vocabulary.get(token) ?? 0) + 1), token),
       searchOptions: { processTerm: (token) => token, boost: BOOST },
     });
     index.addAll(entries);
@@ -89,7 +119,7 @@
   class SiteSearch {
     constructor({ records, synonyms, names = [] }) {
       this.names = new NameSearch(names);
-      const vocabulary = new Set();
+      const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
       this.entries = records.map((record, id) => prepared(record, id, glossary));
       this.indexes = Object.entries(GROUPS).map(([group, kinds]) => {
@@ -97,6 +127,13 @@
         return [group, indexOf(entries, vocabulary)];
       });
       this.reader = new QueryReader(vocabulary, synonyms, (token) => this.suggest(token));
+    }
+
+    /** The sections of a record from which a result may quote for these tokens. */
+    static quotable({ sections }, list) {
+      const explaining = sections.filter(({ anchor }) => !REVIEW.test(anchor));
+      const isMentioned = ({ text }) => normalized([text]).includes(spaced(list));
+      return explaining.some(isMentioned) || !sections.some(isMentioned) ? explaining : sections;
     }
 
     suggest(token) {
@@ -156,15 +193,21 @@
     /** With `partial`, a record may lack fewer than half of the words, and then scores lower. */
     hits(index, { tokens: list, weight }, partial) {
       const wanted = new Set(list).size;
-      const found = index
-        .search(list.join(" "), { prefix: isPrefix, combineWith: partial ? "OR" : "AND" })
-        .filter((hit) => hit.queryTerms.length > wanted / 2);
+      const found = index.search(list.join(" "), {
+        prefix: isPrefix,
+        combineWith: partial ? "OR" : "AND",
+      });
+      const hasMost = (hit) => hit.queryTerms.length > wanted / 2;
+      const best = found.find(hasMost)?.score;
       return found.map((hit) => {
         const entry = this.entries[hit.id];
-        const words = (WORDS_WEIGHT * hit.score) / found[0].score;
-        const coverage = (hit.queryTerms.length / wanted) ** 2;
-        const score = words + phraseScore(entry, list) + pairScore(entry, list);
-        return { entry, score: score * coverage * weight * KIND_WEIGHT[entry.record.kind] };
+        let score = taskScore(entry, list);
+        if (hasMost(hit)) {
+          const words = (WORDS_WEIGHT * hit.score) / best;
+          const coverage = (hit.queryTerms.length / wanted) ** 2;
+          score += (words + phraseScore(entry, list) + pairScore(entry, list)) * coverage;
+        }
+        return { entry, score: score * weight * KIND_WEIGHT[entry.record.kind] };
       });
     }
   }

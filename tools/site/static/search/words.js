@@ -12,7 +12,7 @@
      their there this to vs was we what when where which who why will with you your`.split(/\s+/),
   );
   const HAN_STOP_WORDS =
-    /为什么|是什么|什么是|怎么办|怎么|怎样|如何|源码[解分]析|详解|原理|机制|的/;
+    /为什么|什么时候|是什么|什么是|怎么办|怎么|怎样|如何|源码[解分]析|详解|原理|机制|[的了吗]/;
 
   /** Removes common English endings: "elects", "elected" and "election" all become "elect". */
   function stem(word) {
@@ -31,8 +31,10 @@
 
   const cache = new Map();
 
+  const hanRuns = (piece) => piece.split(HAN_STOP_WORDS).filter(Boolean);
+
   function tokensOfPiece(piece) {
-    if (HAN.test(piece)) return piece.split(HAN_STOP_WORDS).filter(Boolean).flatMap(pairs);
+    if (HAN.test(piece)) return hanRuns(piece).flatMap(pairs);
     if (!cache.has(piece)) {
       const parts = (piece.match(CAMEL_CASE_PART) ?? []).map((part) => part.toLowerCase());
       cache.set(piece, parts.filter((part) => !STOP_WORDS.has(part)).map(stem));
@@ -45,7 +47,12 @@
   function tokens(text) {
     const all = [];
     for (const piece of pieces(text)) all.push(...tokensOfPiece(piece));
-    return all;
+    // A Chinese text that has only stop words, such as the book's subtitle, keeps them.
+    return all.length
+      ? all
+      : pieces(text)
+          .filter((piece) => HAN.test(piece))
+          .flatMap(pairs);
   }
 
   /** Maps each mixed-case name seen so far to its tokens: "readindex" to "read" and "index". */
@@ -56,5 +63,5 @@
         .map(([piece, parts]) => [stem(piece.toLowerCase()), parts]),
     );
 
-  globalThis.SearchWords = { PIECE, compounds, pieces, stem, tokens };
+  globalThis.SearchWords = { HAN, PIECE, compounds, hanRuns, pieces, stem, tokens };
 })();
