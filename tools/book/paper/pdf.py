@@ -70,8 +70,10 @@ def _keep_together(piece: Element) -> None:
     for scene in piece.xpath(f".//figure[div/svg/@height > {TALL}]"):
         scene.classes.add("tall")
     # Keep the first scene's question on the opening page, even if its picture moves to the next.
+    # A tall picture fills a page, so it keeps its question, which could end up alone on a page.
     for question in piece.xpath("section/figure/p[@class='scene-question']"):
-        question.getparent().addprevious(question)
+        if "tall" not in question.getparent().classes:
+            question.getparent().addprevious(question)
 
 
 def _print_urls(piece: Element) -> None:
