@@ -162,6 +162,7 @@ await check("the reader's file moves to another browser in a zip", async () => {
   await other.page.getByText("Imported 2 exercises").waitFor();
   await other.page.locator(".cm-content").press("Control+Home");
   await other.page.locator(".cm-line", { hasText: MINE.trim() }).waitFor();
+  await other.close();
   return all(...other.complaints);
 });
 

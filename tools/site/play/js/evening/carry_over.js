@@ -101,12 +101,12 @@ export class CarryOver {
   #answer(isAccepted) {
     const { id, tutorial, step } = this.exercise;
     const { text, base, hasConflicts } = updated(tutorial, step.number, this.#saved);
-    const words = hasConflicts
-      ? _("Both steps changed the same lines. Finish the change at the comment “TODO, by hand”.")
-      : _("The change is in this file now.");
-    if (isAccepted) this.replace(text, words);
+    if (isAccepted) this.replace(text, _("The change is in this file now."));
     else this.exercise.base = base;
     new Marks(id).note({ base });
-    this.#say("");
+    const conflict = _(
+      "Both steps changed the same lines. Finish the change at the comment “TODO, by hand”.",
+    );
+    this.#say(isAccepted && hasConflicts ? conflict : "");
   }
 }

@@ -47,8 +47,8 @@ export function ending(exercise, text, cluster) {
     "Your {count} lines elect a leader, replicate a log and survive crashes. Every node below runs them: write a value, crash the leader, and read the value back.",
     { count: file.trimEnd().split("\n").length },
   );
-  const onward = _(
-    "Next, use what you know to trigger eight bugs in a larger Raft. The chapters then compare your file with etcd.",
+  const around = _(
+    "Before you go, scroll down for three things that your Raft does badly. Your editor is above.",
   );
   const save = button(_("Download your {file}", { file: SOURCE }), () => download(SOURCE, file));
   return [
@@ -56,6 +56,6 @@ export function ending(exercise, text, cluster) {
     make("p", {}, summary),
     cluster,
     make("div", { class: "ex-does" }, save, nextLink(exercise)),
-    make("p", { class: "ex-small" }, onward),
+    make("p", { class: "ex-small" }, around),
   ];
 }

@@ -103,7 +103,10 @@ export class Panel {
 
   /** If something is being fetched still, then after that. */
   check() {
-    if (this.current && !this.checking) this.next = () => this.check();
+    if (this.current && !this.checking) {
+      this.next = () => this.check();
+      this.report.step(this.step ?? { step: _("Checking") });
+    }
     return this.#underWay(async (progress, stopped) => {
       this.checking = true;
       progress({ step: _("Checking") });
