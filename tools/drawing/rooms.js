@@ -1,42 +1,11 @@
-// Draws the architecture map of the node: a client, the channels, the event loop, the core, and the
-// modules below them.
+// Draws the architecture map of the node: a client, the channels, the event loop and the core.
 
-import { _, pgettext } from "./language.js";
+import { _ } from "./language.js";
 import { el, escape, num, text } from "./shapes.js";
 
 const INPUTS = ["propc", "recvc", "tickc", "status", "stop"]; // into the loop
 const OUT = ["readyc", "advancec"]; // between the loop and the application
-const labels = () => ({
-  base: pgettext("room", "errors"),
-  fs: pgettext("room", "disks"),
-  csp: pgettext("room", "channels"),
-  raftpb: pgettext("room", "messages"),
-  mvcc: pgettext("room", "revisions"),
-  raft: pgettext("room", "the core"),
-  rafttest: pgettext("room", "scenarios"),
-  wal: pgettext("room", "log files"),
-  snap: pgettext("room", "snapshots"),
-  rafthttp: pgettext("room", "peers"),
-  node: pgettext("room", "the loop"),
-  server: pgettext("room", "members"),
-  raftembed: pgettext("room", "your program"),
-  raftnet: pgettext("room", "networking"),
-  raftdaemon: pgettext("room", "the process"),
-  kv: pgettext("room", "a store"),
-  bolt: pgettext("room", "pages"),
-  etcdserverpb: pgettext("room", "requests"),
-  auth: pgettext("room", "users"),
-  apply: pgettext("room", "entries"),
-  lease: pgettext("room", "clocks"),
-  watch: pgettext("room", "watchers"),
-  apiserver: "Kubernetes",
-  backend: pgettext("room", "the database"),
-  grpc: pgettext("room", "calls"),
-  etcdserver: pgettext("room", "etcd's API"),
-});
 const WIDTH = 700;
-const IN_A_ROW = { wide: 6, narrow: 3 };
-const rowsOf = (states, layout) => Math.ceil(Object.keys(states).length / IN_A_ROW[layout]);
 
 function box(x, y, width, height, label, cls = "", small = "") {
   const lines =
@@ -70,16 +39,15 @@ function inputBox(x, y, width, name, state) {
 }
 
 function wide(states) {
-  const { node, raft } = states;
+  const { csp, node, raft } = states;
   const inputs = INPUTS.flatMap((name, i) => {
     const y = 46 + i * 37;
     return [
       el("path", "", { d: `M108 134C114 134 112 ${y + 13} 119 ${y + 13}`, class: "way" }),
-      inputBox(120, y, 84, name, node),
+      inputBox(120, y, 84, name, csp),
       arrow(204, y + 13, 246, y + 13),
     ];
   });
-  const step = (WIDTH - 8) / IN_A_ROW.wide;
   return [
     el("rect", "", {
       x: 162,
@@ -97,34 +65,22 @@ function wide(states) {
     arrow(392, 146, 351, 146),
     box(393, 92, 124, 86, "RawNode", raft, _("pure core")),
     arrow(351, 59, 486, 59),
-    inputBox(487, 46, 94, OUT[0], node),
+    inputBox(487, 46, 94, OUT[0], csp),
     arrow(581, 59, 603, 59),
     arrow(486, 211, 351, 211),
-    inputBox(487, 198, 94, OUT[1], node),
+    inputBox(487, 198, 94, OUT[1], csp),
     arrow(603, 211, 581, 211),
     box(604, 46, 90, 178, _("application"), "outside", _("one thread")),
-    text(8, 276, _("rooms of code/, each standing on those before it"), "room-say", "start"),
-    ...Object.keys(states).map((module, i) =>
-      box(
-        8 + (i % IN_A_ROW.wide) * step,
-        288 + Math.floor(i / IN_A_ROW.wide) * 58,
-        step - 8,
-        50,
-        module,
-        `floor ${states[module]}`,
-        labels()[module],
-      ),
-    ),
   ];
 }
 
 function narrow(states) {
-  const { node, raft } = states;
+  const { csp, node, raft } = states;
   const inputs = INPUTS.flatMap((name, i) => {
     const x = 8 + i * 68;
     return [
       arrow(x + 31, 52, x + 31, 70),
-      inputBox(x, 71, 63, name, node),
+      inputBox(x, 71, 63, name, csp),
       arrow(x + 31, 97, x + 31, 125),
     ];
   });
@@ -138,23 +94,12 @@ function narrow(states) {
     arrow(276, 213, 276, 182),
     box(184, 214, 152, 60, "RawNode", raft, _("pure core")),
     arrow(50, 182, 50, 296),
-    inputBox(8, 297, 84, OUT[0], node),
+    inputBox(8, 297, 84, OUT[0], csp),
     arrow(50, 323, 50, 351),
     arrow(138, 296, 138, 182),
-    inputBox(96, 297, 84, OUT[1], node),
+    inputBox(96, 297, 84, OUT[1], csp),
     arrow(138, 351, 138, 323),
     box(4, 352, 342, 48, _("application"), "outside", _("one thread")),
-    text(4, 436, _("rooms of code/, each standing on those before it"), "room-say", "start"),
-    ...Object.keys(states).map((module, i) =>
-      box(
-        4 + (i % IN_A_ROW.narrow) * 116,
-        448 + Math.floor(i / IN_A_ROW.narrow) * 56,
-        110,
-        48,
-        module,
-        `floor ${states[module]}`,
-      ),
-    ),
   ];
 }
 
@@ -171,20 +116,20 @@ const drawing = (parts, width, height, description, ident, cls) =>
 
 /**
  * Returns the map in a wide and a narrow layout, of which the style sheet shows one. `states` has a
- * CSS class for each module, the lowest first.
+ * CSS class for each module.
  */
 export const rooms = ({ states, description, ident }) =>
   `<div class="rooms-view">${drawing(
     wide(states),
     WIDTH,
-    290 + rowsOf(states, "wide") * 58,
+    246,
     description,
     `${ident}-w`,
     "rooms-wide",
   )}${drawing(
     narrow(states),
     350,
-    448 + rowsOf(states, "narrow") * 56,
+    404,
     description,
     `${ident}-n`,
     "rooms-narrow",

@@ -358,22 +358,11 @@ def test_contrast(page, picture):
 
 def test_room_map_lights_what_is_asked():
     picture = roommap.svg(GALLERY, {"csp"}, {"base", "csp"}, "m")
-    dark = [room for room in pictures.MODULES if room not in ("base", "csp")]
-    for svg in re.findall(r"<svg.*?</svg>", picture, flags=re.S):
-        root = ET.fromstring(svg)
-        assert (
-            root.get("role") == "img"
-            and "Highlighted in this chapter: csp." in svg
-            and f"Not built yet: {', '.join(dark)}." in svg
-        )
-        assert svg.count("floor lit") == 1
-
-
-def test_every_room_of_the_map_says_what_is_in_it():
-    wide = roommap.svg(GALLERY, set(), set(), "m").partition("</svg>")[0]
-    floors = re.findall(r'<g class="room floor.*?</g>', wide)
-    assert len(floors) == len(pictures.MODULES)
-    assert all("room-say" in floor for floor in floors), "see `says` in tools/drawing/rooms.js"
+    assert picture.endswith("<p>This chapter's code is in <code>csp/</code>.</p>")
+    wide, narrow = re.findall(r"<svg.*?</svg>", picture, flags=re.S)
+    for svg in (wide, narrow):
+        assert ET.fromstring(svg).get("role") == "img"
+        assert (svg.count("door lit"), svg.count("room absent")) == (7, 2)
 
 
 def test_legend_explains_every_state():
