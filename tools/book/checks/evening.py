@@ -50,7 +50,7 @@ def check_step(step: Exercise, context: Context) -> Outcome:
     findings = [
         *_starter_and_solution(step),
         *evening_rules.check(step),
-        *(_mutant(step, name, text) for name, text in steps.mutants(step).items()),
+        *_mutants(step),
         *(_recorded(step, run, context.rewrite) for run in step.shown),
     ]
     problems = [f"FAILED {step.id}: {finding}" for finding in findings if finding]
@@ -91,10 +91,16 @@ def _starter_and_solution(step: Exercise) -> Findings:
     yield "" if solution.passed else f"the solution does not pass:\n{solution.text()}"
 
 
-def _mutant(step: Exercise, name: str, text: str) -> str:
+def _mutants(step: Exercise) -> Findings:
+    mutants = [evening_rules.Variant(*each) for each in steps.mutants(step).items()]
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        for number, node in enumerate(evening_rules.build(step, mutants, Path(scratch))):
+            yield _mutant(step, mutants[number].name, node, Path(scratch, str(number)))
+
+
+def _mutant(step: Exercise, name: str, node: list[str], out: Path) -> str:
     """Checks that raftcheck, without the probes, rejects this mutant with a run to display."""
-    with _node(text, step.step) as (program, out):
-        found = step_check.run_schedules(step, [program], out)
+    found = step_check.run_schedules(step, node, out)
     if not isinstance(found, step_failures.Failure):
         return "\n".join([f"this mistake has no failed run: {name}", *found])
     if evening_rules.WIRE_WORDS.search(report := "\n".join(found.report())):

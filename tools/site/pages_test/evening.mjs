@@ -75,7 +75,15 @@ await check("a failing run plays beside the editor", async () => {
     run.x + run.width <= editor.x && run.y < viewport.height / 2
       ? ""
       : "the run is not beside the editor";
-  return all(lacks(outcome, "Not yet."), layoutProblem, await axe(page, "raft-exercise"));
+  const shown = await it.part(".bench-side").innerText();
+  const event = await it.part(".run-story [aria-current]").innerText();
+  const explained = [lacks(shown, "The rule:"), lacks(event, "answers A with")];
+  return all(
+    lacks(outcome, "Not yet."),
+    ...explained,
+    layoutProblem,
+    await axe(page, "raft-exercise"),
+  );
 });
 
 await check("a compiler's error leads to its line", async () => {

@@ -41,6 +41,7 @@ def test_a_crash_that_only_raftcheck_reaches_is_explained_like_any_other():
     report, line = judged(ELECTIONS, "currentTerm++;", slip)
     assert report.startswith(f"✗ Your code crashed at raft.cpp:{line} ")
     assert "an index is out of range, in Raft::startElection" in report
+    assert "onTimeout → startElection" in report
     assert "Assertion" not in report
 
 

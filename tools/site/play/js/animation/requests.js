@@ -34,7 +34,7 @@ export function answer({ type, value, code }, text) {
   if (type !== "error")
     return { words: /_ok$/.test(text) ? _("OK") : text.slice(0, 20), isResult: true };
   if (code === NO_SUCH_KEY) return { words: _("no such key"), isResult: true };
-  if (code === WRONG_VALUE) return { words: _("wrong value"), isResult: true };
+  if (code === WRONG_VALUE) return { words: _("mismatch"), isResult: true };
   const words = code === NOT_LEADER ? _("not leader") : _("error {code}", { code: shown(code) });
   return { words, isResult: false };
 }

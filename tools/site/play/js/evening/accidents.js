@@ -1,5 +1,5 @@
 // Why a call of the reader's code did not return, in the page and in the terminal. An accident is
-// {kind, words, place}, and gets a `line` of raft.cpp or an `offset` in the module if that is
+// {kind, words, calls}, and gets a `line` of raft.cpp or an `offset` in the module if that is
 // known. `calls` lists the reader's functions on the stack, innermost first.
 
 import { N_, _, translated } from "../../../../drawing/language.js";
@@ -37,20 +37,20 @@ const REASONS = [
 const accident = (kind, why, calls) => ({
   kind,
   words: describeCrash(why, calls),
-  place: calls[0]?.match(/^Raft::(\w+)/)?.[1],
+  calls: [...new Set(calls.flatMap((call) => /^Raft::(\w+)/.exec(call)?.[1] ?? []))],
 });
 
 export const crashed = (why, calls) =>
   accident("crash", REASONS.find(([sign]) => sign.test(why))?.[1] ?? why, calls);
 
-export const endless = (calls) => accident("endless", _("an endless loop"), calls.slice(0, 1));
+export const endless = (calls) => accident("endless", _("an endless loop"), calls);
 
 /** The accident that the host has reported in a node's printed text, if any. */
 export function misuseIn(printed, calls) {
   const [, name, value] = MISUSE.exec(printed) ?? [];
   if (!Object.hasOwn(MISUSES, name)) return undefined;
   const [kind, why] = MISUSES[name];
-  return accident(kind, translated(why, { value }), calls.slice(0, 1));
+  return accident(kind, translated(why, { value }), calls);
 }
 
 export const withoutMisuse = (printed) => printed.replace(MISUSE, "");

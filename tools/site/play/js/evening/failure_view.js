@@ -4,6 +4,9 @@ import { TracePlayer } from "../animation/player.js";
 import { make } from "../dom.js";
 import { eventsOf } from "./retell.js";
 
+/** Above the picture, only the start of the failing event's printed text is shown. */
+const FIRST_LINES = /^(?:.{0,200}\n?){0,4}/;
+
 /** Fills `box`, whose first child becomes the title, from a retold trace. Returns the player. */
 export function showFailure(box, trace) {
   const { statement, detail, advice } = trace.failure;
@@ -22,7 +25,7 @@ export function showFailure(box, trace) {
     paragraph("bench-detail", detail),
     paragraph("bench-advice", statement),
     paragraph("bench-advice", advice),
-    ...note("is-printed", events.at(-1).printed),
+    ...note("is-printed", FIRST_LINES.exec(events.at(-1).printed)[0]),
     player.element,
   );
   player.go(player.run.last.number);

@@ -40,9 +40,9 @@ const ACCIDENTS = {
 };
 
 /** Returns {title, advice}, which are not yet translated. */
-export function accidentWords({ kind, place }) {
+export function accidentWords({ kind, calls }) {
   const { title, advice } = ACCIDENTS[kind];
-  return { title, advice: (kind === "crash" && BAD_INDEXES[place]) || advice };
+  return { title, advice: (kind === "crash" && BAD_INDEXES[calls[0]]) || advice };
 }
 
 const states = ({ run, nodes }) =>

@@ -44,7 +44,9 @@ function explain(run, failure) {
       node: nodes[0],
       why: accident.words,
     });
-    return { ...accidentWords(accident), detail: words, statement: likely };
+    const calls = [...accident.calls].reverse().join(" → ");
+    const path = accident.calls.length > 1 && _("The calls were {calls}.", { calls });
+    return { ...accidentWords(accident), detail: joinSentences(words, path), statement: likely };
   }
   if (!handler) return violation(run, failure);
   const [name, other] = namesOf(RULES[cause ?? rule]);
