@@ -189,15 +189,13 @@ func (a *adapter) step(in input) {
 	if in.Body.Type == "raft" && status.RaftState != raft.StateLeader {
 		done["wake"] = a.tickedAt + electionTicks*tickMs // it cannot time out sooner
 	}
-	if must(a.FirstIndex()) == 1 {
-		roles := []string{"follower", "candidate", "leader", "follower"}
-		terms := []uint64{}
-		for _, entry := range a.entries() {
-			terms = append(terms, entry.GetTerm())
-		}
-		done["state"] = object{"role": roles[status.RaftState], "term": status.GetTerm(),
-			"commit": status.GetCommit(), "log": terms}
+	roles := []string{"follower", "candidate", "leader", "follower"}
+	terms := []uint64{}
+	for _, entry := range a.entries() {
+		terms = append(terms, entry.GetTerm())
 	}
+	done["state"] = object{"role": roles[status.RaftState], "term": status.GetTerm(),
+		"commit": status.GetCommit(), "compacted": must(a.FirstIndex()) - 1, "log": terms}
 	a.send("tester", done)
 }
 

@@ -103,9 +103,7 @@ class Adapter {
     // A follower cannot time out sooner than a whole timeout after it has had a message.
     const bool isQuiet = body["type"] == "raft" && node_->lead() != node_->id();
     const long wake = tickedAt_ + (isQuiet ? kElectionTicks : 1) * options_.tickMs;
-    Json done = {{"type", "done"}, {"wake", wake}};
-    if (storage_->firstIndex() == 1) done["state"] = report();
-    send("tester", done);
+    send("tester", {{"type", "done"}, {"wake", wake}, {"state", report()}});
   }
 
  private:
@@ -217,6 +215,7 @@ class Adapter {
     return {{"role", role},
             {"term", status.hardState.term},
             {"commit", status.hardState.commit},
+            {"compacted", storage_->firstIndex() - 1},
             {"log", terms}};
   }
 

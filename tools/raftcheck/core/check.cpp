@@ -59,28 +59,43 @@ Run finishRun(World& world, Mode mode) {
   return run;
 }
 
+// A majority can make progress although its leader has given up on one follower, and an
+// election would repair that. Each follower is therefore needed once by the same leader.
+void requireEveryFollower(World& world, core::Dice& dice, int leader) {
+  const core::NodeSet followers = core::allOf(world.size()) & ~core::only(leader);
+  const core::NodeSet half = dice.someOf(followers, world.size() / 2);
+  core::runEnding(world, Ending::Calm, half);
+  core::runEnding(world, Ending::Calm, followers & ~half);
+}
+
 Run generate(Cluster& cluster, const Plan& plan, std::uint64_t seed, Mode mode) {
   core::Dice dice(seed);
   const bool isStore = plan.options.until == Milestone::Store;
   const bool isLong = plan.tested.snapshots && seed % kLongLogPeriod == 10;
   const int usualSize = isStore ? 1 : dice.chance(35) && !isLong ? 5 : 3;
   const int nodes = plan.options.nodes != 0 ? plan.options.nodes : usualSize;
-  World world(cluster, plan, {.seed = seed, .nodes = nodes, .hasCopies = dice.chance(50)},
+  World world(cluster, plan,
+              {.seed = seed, .nodes = nodes, .hasCopies = dice.chance(50) || isLong},
               mode);
   const core::NodeSet minority = dice.someOf(core::allOf(nodes), nodes / 2);
   const int kind = dice.below(100);
   // Each generator draws from its own sequence.
   const std::uint64_t faultSeed = seed ^ 0x5555'5555'0000'0000U;
+  int leader = -1;
   if (isStore || isLong || kind < 4) {
     // Nodes that start together without faults show timeouts that are not random.
   } else if (kind < 30 || nodes == 1) {
-    core::injectRandomFaults(world, faultSeed);
+    leader = core::injectRandomFaults(world, faultSeed);
   } else {
-    core::playSituations(world, faultSeed);
+    leader = core::playSituations(world, faultSeed);
   }
   const bool hasMinority = isLong || (!isStore && dice.chance(40));
-  core::runEnding(world, isLong ? Ending::LongLog : Ending::Calm,
-                  hasMinority ? minority : 0);
+  if (!hasMinority && leader >= 0 && !core::isBasicRun(world) && dice.chance(80)) {
+    requireEveryFollower(world, dice, leader);
+  } else {
+    core::runEnding(world, isLong ? Ending::LongLog : Ending::Calm,
+                    hasMinority ? minority : 0);
+  }
   if (plan.reaches(Milestone::Commit)) core::readThroughEveryNode(world, faultSeed + 1);
   return finishRun(world, mode);
 }
@@ -182,6 +197,8 @@ Preparation prepare(Cluster& cluster, const Options& options) {
     result.failure->schedule.options = options;
     return result;
   }
+  if (plan.tested.snapshots) result.failure = core::measureCompaction(cluster, plan);
+  if (result.failure) return result;
   // A broken rule is left to the seeds, whose failures are shrunk.
   const Recording run = generate(cluster, plan, 0, {.isRecorded = true}).recording;
   result.failure =
@@ -216,7 +233,7 @@ Recording confirm(Cluster& cluster, const Plan& plan, const Failure& failure) {
   } else if (!endsInAccident(recording)) {
     found = firstDifference(recording, replay(cluster, plan, schedule));
   }
-  if (!found && !recording.failure && failure.rule == Rule::Protocol) found = failure;
+  if (!found && !recording.failure && isProtocolError(failure.rule)) found = failure;
   if (!found && !recording.failure) {
     found = firstDifference(record(cluster, plan, schedule, {}), recording);
     if (found) found->message += text(" in a new process.", kResetAdvice);
@@ -244,9 +261,9 @@ Verdict check(Cluster& cluster, const Options& options, std::uint64_t runs,
   for (std::uint64_t i = 0; i < runs && !failure; ++i) {
     Outcome outcome = runSeed(cluster, plan, firstSeed + i);
     verdict.statistics += outcome.statistics;
-    if (outcome.failure) failure = shrink(cluster, plan, std::move(*outcome.failure));
+    failure = std::move(outcome.failure);
   }
-  if (failure) verdict.failed = confirm(cluster, plan, *failure);
+  if (failure) verdict.failed = confirm(cluster, plan, shrink(cluster, plan, *failure));
   return verdict;
 }
 

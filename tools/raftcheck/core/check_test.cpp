@@ -48,9 +48,18 @@ TEST(Prepare, MeasuresTheNode) {
   EXPECT_LT(eager.pace, 300);
 }
 
+TEST(Prepare, MeasuresWhenTheNodeCompacts) {
+  Design design = {.features = {true, true, true, true}, .reports = false};
+  for (const int entries : {5, 70}) {
+    design.maxLogEntries = entries;
+    EXPECT_EQ(planFor(design).compactionEntries, entries);
+  }
+}
+
 TEST(Prepare, SaysWhatIsNotTested) {
   EXPECT_THAT(untested(planFor({})),
-              testing::ElementsAre(HasSubstr("does not declare `snapshots`")));
+              testing::ElementsAre(HasSubstr("does not declare `snapshots`"),
+                                   HasSubstr("Membership changes")));
   EXPECT_THAT(untested(planFor({}, {.until = Milestone::Commit})),
               testing::Contains(HasSubstr("Crashes were not tested")));
 }
@@ -89,6 +98,20 @@ TEST(Milestones, EachFindsAMistakeThatThePreviousOneIgnores) {
     EXPECT_EQ(failureOf(starter, {milestone}).rule, rule);
     const auto previous = static_cast<Milestone>(static_cast<int>(milestone) - 1);
     EXPECT_EQ(failureOf(starter, {previous}, 25).message, "passed");
+  }
+}
+
+// The grader awards the points for snapshots after this one run.
+TEST(Milestones, LongRunFindsWhatARestartLosesWhateverTheThreshold) {
+  const Options options = {.until = Milestone::Snapshots, .ignoresState = true};
+  for (const Mistake mistake :
+       {Mistake::None, Mistake::UnsavedOwnSnapshot, Mistake::SessionsLostAtRestart}) {
+    for (const int entries : {20, 150}) {
+      InProcessCluster cluster(raftStarter(
+          {.features = {true, true, true, true}, .maxLogEntries = entries}, mistake));
+      const Outcome outcome = runSeed(cluster, prepare(cluster, options).plan, 5010);
+      EXPECT_EQ(outcome.failure.has_value(), mistake != Mistake::None) << entries;
+    }
   }
 }
 

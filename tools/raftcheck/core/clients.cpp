@@ -161,8 +161,11 @@ int Clients::send(int origin, const Request& request, std::uint64_t step) {
     idle_.pop_back();
     std::vector<int>& own = byClient_[static_cast<std::size_t>(client - 1)];
     own.push_back(index);
-    calls_.push_back(
-        {.client = client, .msgId = std::ssize(own), .request = request, .start = step});
+    calls_.push_back({.client = client,
+                      .msgId = std::ssize(own),
+                      .request = request,
+                      .start = step,
+                      .origin = origin});
   }
   ++calls_[static_cast<std::size_t>(index)].copies;
   return index;

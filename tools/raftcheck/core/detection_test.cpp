@@ -1,7 +1,7 @@
 // raftcheck passes correct nodes, finds planted mistakes, and shrinks what it finds.
 //
 // The suite DISABLED_Thorough takes minutes. The check `raftcheck-detection` runs it.
-#include <gtest/gtest.h>
+#include <gmock/gmock.h>
 
 #include <algorithm>
 #include <cstdint>
@@ -11,7 +11,9 @@
 #include <vector>
 
 #include "base/rounds_test.hpp"
+#include "raftcheck/core/chain.hpp"
 #include "raftcheck/core/check.hpp"
+#include "raftcheck/core/generators.hpp"
 #include "raftcheck/core/raft_test.hpp"
 #include "raftcheck/core/report.hpp"
 
@@ -59,6 +61,42 @@ TEST(Mistakes, DefaultRunFindsEachWithReports) {
     }
     EXPECT_TRUE(failure && !isProtocolError(failure->rule)) << planted.name;
   }
+}
+
+// A new leader, n1, needs n2, which has missed `entries` entries.
+Outcome repairLog(const Design& design, Mistake mistake, int entries) {
+  InProcessCluster cluster(raftStarter(design, mistake));
+  const Plan plan = prepare(cluster, {}).plan;
+  core::World world(cluster, plan, {.seed = 1});
+  core::Script script(world, 1);
+  const core::NodeSet pair = core::only(0) | core::only(1);
+  EXPECT_TRUE(script.elect(0, pair));
+  core::commitLinks(script, 0, pair, entries, 1);
+  EXPECT_TRUE(script.elect(1, pair));
+  core::runEnding(world, Ending::Calm, core::only(0));
+  return world.finish();
+}
+
+TEST(EndlessExchange, IsReportedSoonWithItsMessages) {
+  for (const bool defers : {false, true}) {
+    const Outcome outcome = repairLog({.defers = defers}, Mistake::RetriesSameAppend, 3);
+    EXPECT_THAT(outcome.failure.value_or(Failure()).message,
+                testing::ContainsRegex(
+                    "repeat: n1 sends append .*prev:3.*n2 sends appended .*ok:0"));
+    EXPECT_LT(outcome.statistics.steps, 20'000U);
+  }
+}
+
+TEST(EndlessExchange, BackingUpOneEntryAtATimePasses) {
+  const Design design = {.reports = false,
+                         .backsUpByOne = true,
+                         .timeout = 50,
+                         .spread = 20,
+                         .heartbeat = 15,
+                         .maxBatch = 1};
+  const Outcome outcome = repairLog(design, Mistake::None, 1'000);
+  EXPECT_EQ(outcome.failure.value_or(Failure()).message, "");
+  EXPECT_GT(outcome.statistics.results, 1'000U);
 }
 
 TEST(Shrinking, MergesTheTicksOfANodeThatCountsThem) {

@@ -54,6 +54,10 @@ class Dice {
   T pick(std::initializer_list<T> values) {
     return values.begin()[below(std::ssize(values))];
   }
+  /// Returns one element of a list, which must not be empty.
+  int elementOf(const std::vector<int>& list) {
+    return list[static_cast<std::size_t>(below(std::ssize(list)))];
+  }
   /// Returns one node of a set, which must not be empty.
   int oneOf(NodeSet set) {
     for (int skipped = below(std::popcount(set)); skipped > 0; --skipped) set &= set - 1;

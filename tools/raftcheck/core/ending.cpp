@@ -1,7 +1,8 @@
 // The endings of a run, and the rules on progress.
 //
 // Here the tester keeps the protocol's promise to a majority: its messages arrive within
-// 5 ms, its ticks are punctual, and nothing crashes. Tested by rules_test.cpp.
+// 5 ms, its ticks are punctual, and nothing crashes while it waits. The only exception is
+// a flood, which exchanges.hpp thins out. Tested by rules_test.cpp.
 #include <algorithm>
 #include <functional>
 #include <optional>
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "raftcheck/core/exchanges.hpp"
 #include "raftcheck/core/generators.hpp"
 #include "raftcheck/core/timeline.hpp"
 
@@ -28,6 +30,13 @@ constexpr std::size_t kMaxLongLogClients = 16;
 constexpr std::size_t kMaxDurableBytes = 8'192;
 constexpr std::size_t kMaxMessagesInFlight = 50'000;
 constexpr int kMaxEndingMessages = 1'000'000;
+
+// Compares the entries that neither node has compacted.
+bool hasSameLog(const State& one, const State& other) {
+  const auto shared = std::min(std::ssize(one.log), std::ssize(other.log));
+  return one.lastIndex() == other.lastIndex() &&
+         std::equal(one.log.end() - shared, one.log.end(), other.log.end() - shared);
+}
 
 class Calm : public Timeline {
  public:
@@ -51,10 +60,12 @@ class Calm : public Timeline {
     // Requests that wait for the first leader would add clients to the nodes' state.
     runFor(4 * pace_);
     for (int i = 0; i < kLongLogWrites; ++i) {
+      if (i == 1) abandonWrite();
+      // The keys are written one after another, so most of them end up only in snapshots.
       // Ten digits make even the most compact log exceed the bound.
       require([this, i] {
         return Request{.type = Request::Type::Write,
-                       .key = i % kLongLogKeys,
+                       .key = i * kLongLogKeys / kLongLogWrites,
                        .value = 1'000'000'000 + std::ssize(world_.clients().calls())};
       });
     }
@@ -62,17 +73,58 @@ class Calm : public Timeline {
       const int node = oversizedNode();
       world_.fail({Rule::BoundedStorage,
                    text("After ", kLongLogWrites, " writes to ", kLongLogKeys, " keys, n",
-                        node, "'s records take ", bytesOf(node), " bytes; the bound is ",
-                        kMaxDurableBytes, "."),
+                        node, "'s records take ", world_.durableBytes(node),
+                        " bytes; the bound is ", kMaxDurableBytes, "."),
                    node});
     }
     // The new majority needs every node that fell behind.
-    cutOff(dice_.someOf(everyone() & ~paused(), world_.size() / 2));
-    isCatchingUp_ = true;
+    const NodeSet behind = paused();
+    const NodeSet resting = dice_.someOf(everyone() & ~behind, world_.size() / 2);
+    cutOff(resting);
+    hint_ = " The node that fell behind needs a snapshot.";
     require([this] { return newWrite(kProgressKey); });
+    if (!world_.plan().tested.persistence) return;
+    // The snapshots that nodes took and the one that a node received are tested apart,
+    // because either kind would repair the loss of the other.
+    restartAndReadBack(behind);
+    cutOff(resting);
+    require([this] { return newWrite(kProgressKey); });
+    restartAndReadBack(dice_.someOf(everyone() & ~behind & ~resting, world_.size() / 2));
   }
 
  private:
+  void afterEvent(Event::Kind kind, int node) override {
+    exchanges_.observe(kind, node);
+    Timeline::afterEvent(kind, node);
+  }
+
+  void route(int message) override {
+    if (!exchanges_.admit(message)) return;
+    if (exchanges_.isTooLong()) return deliverAfter(kMaxCalmLatency, message);
+    Timeline::route(message);
+  }
+
+  // The client of this write never gets its result, but a read shows that it took effect.
+  void abandonWrite() {
+    if (!world_.schedule().hasCopies) return;
+    loseReplies(100);
+    abandoned_ = request(server_, newWrite(0));
+    runFor(2 * pace_);
+    loseReplies(0);
+    require([] { return Request{.key = 0}; });
+  }
+
+  void restartAndReadBack(NodeSet minority) {
+    cutOff(minority);
+    for (const int node : majority_) restart(node);
+    hint_ = " Nodes had restarted after compacting their logs.";
+    // A leader without a no-op may need a write of its own term before it can read.
+    require([this] { return newCas(kProgressKey); });
+    repeat(server_, abandoned_);
+    for (int key = kLongLogKeys - 1; key >= 0; --key)
+      require([key] { return Request{.key = key}; });
+  }
+
   void cutOff(NodeSet minority) {
     partition(minority);
     pause(minority);
@@ -84,8 +136,9 @@ class Calm : public Timeline {
                   const std::function<bool()>& isDone) {
     const Millis start = elapsed();
     const int firstMessage = world_.messageCount();
+    exchanges_.beginWait();
     const auto isFlooded = [&] {
-      return pending() > kMaxMessagesInFlight ||
+      return exchanges_.isEndless() || pending() > kMaxMessagesInFlight ||
              world_.messageCount() - firstMessage > kMaxEndingMessages;
     };
     const Millis timeout = std::max(world_.plan().timeout, pace_);
@@ -93,7 +146,9 @@ class Calm : public Timeline {
       attempt();
       const Millis gap = std::clamp((elapsed() - start) / 16, pace_ / 2, 2 * timeout);
       if (!runFor(gap, [&] { return isDone() || isFlooded(); })) continue;
-      if (!isDone() && isFlooded()) {
+      if (!isDone() && exchanges_.isEndless()) {
+        world_.fail(exchanges_.failure());
+      } else if (!isDone() && isFlooded()) {
         world_.fail({Rule::Progress,
                      "The nodes flooded the network instead of making progress; look for "
                      "replies that cause more and more replies."});
@@ -160,7 +215,7 @@ class Calm : public Timeline {
     return found;
   }
 
-  // A node that has compacted its log stops reporting, so its last report may be old.
+  // A node that has compacted its log may stop reporting, so its last report may be old.
   bool lacksReports() const {
     return std::ranges::any_of(
         majority_, [&](int node) { return !world_.reports().isCurrent(node); });
@@ -190,7 +245,7 @@ class Calm : public Timeline {
       const int node = agreedLeader();
       if (node < 0 || !before) return false;
       const State& state = world_.reports().last(node);
-      return state.term == before->term && state.log.size() > before->log.size();
+      return state.term == before->term && state.lastIndex() > before->lastIndex();
     };
     const auto attempt = [&] {
       if (hasGrown() && !lacksReports()) return;
@@ -201,8 +256,8 @@ class Calm : public Timeline {
     const auto isDone = [&] {
       if (lacksReports() && world_.statistics().results > results) return true;
       return hasGrown() && std::ranges::all_of(majority_, [&](int node) {
-               return world_.reports().last(node).log ==
-                      world_.reports().last(majority_[0]).log;
+               return hasSameLog(world_.reports().last(node),
+                                 world_.reports().last(agreedLeader()));
              });
     };
     if (keepTrying(attempt, isDone)) return;
@@ -221,16 +276,9 @@ class Calm : public Timeline {
     return clients.size() <= kMaxLongLogClients;
   }
 
-  std::size_t bytesOf(int node) const {
-    std::size_t bytes = 0;
-    for (const auto& [key, value] : world_.records(node))
-      bytes += key.size() + value.size();
-    return bytes;
-  }
-
   int oversizedNode() const {
     for (const int node : majority_) {
-      if (bytesOf(node) > kMaxDurableBytes) return node;
+      if (world_.durableBytes(node) > kMaxDurableBytes) return node;
     }
     return -1;
   }
@@ -242,17 +290,17 @@ class Calm : public Timeline {
         rule == Rule::Answers
             ? text(timeouts_ * world_.plan().timeout / 1000, " virtual seconds")
             : text(timeouts_, " election timeouts");
-    world_.fail(
-        {rule,
-         text("For ", duration, ", ", names, " ran without faults, but ", what, ".",
-              isCatchingUp_ ? " The node that fell behind needs a snapshot." : "")});
+    world_.fail({rule, text("For ", duration, ", ", names, " ran without faults, but ",
+                            what, ".", hint_)});
   }
 
   const Millis pace_ = world_.plan().pace;
   const int timeouts_;
   std::vector<int> majority_;
   int server_ = -1;  // The node whose request was answered last.
-  bool isCatchingUp_ = false;
+  int abandoned_ = -1;
+  std::string_view hint_;  // Ends the message of a failure.
+  Exchanges exchanges_{world_, timeouts_};
 };
 
 }  // namespace

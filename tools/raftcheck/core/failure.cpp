@@ -6,7 +6,7 @@ namespace raftcheck {
 namespace {
 
 // In the order of the enumerators of Rule.
-constexpr std::array<RuleText, 15> kRuleTexts = {{
+constexpr std::array<RuleText, 16> kRuleTexts = {{
     {"protocol", "Protocol error",
      "A node reads one line, writes JSON lines that end with `done`, and flushes.",
      "docs/reference/raftcheck-protocol", "raftcheck's protocol", ""},
@@ -85,6 +85,12 @@ constexpr std::array<RuleText, 15> kRuleTexts = {{
      "A store on one node",
      "One node needs no leader: keep the keys in a map, and answer each request. A "
      "missing key is error 20, and a `cas` that finds another value is error 22."},
+    {"protocol", "Your node crashed",
+     "A node must keep running, in whatever order its inputs arrive.",
+     "chapters/replication", "Log replication",
+     "Start with what the node printed in the last event. If an index is out of range, "
+     "check whether it comes from a late message or an earlier term, and whether the log "
+     "still holds that entry."},
 }};
 
 }  // namespace

@@ -12,7 +12,7 @@ namespace raftcheck {
 
 /// A rule of the protocol or of a milestone.
 enum class Rule {
-  Protocol,     ///< Invalid output, a hang or an exit.
+  Protocol,     ///< Invalid output or a hang.
   Determinism,  ///< The same inputs gave different outputs.
   Declaration,  ///< A milestone needs a feature or state reports that the node lacks.
   Linearizability,
@@ -27,6 +27,7 @@ enum class Rule {
   LogsConverge,
   BoundedStorage,
   Answers,
+  Crash,  ///< The process ended by itself. Scripts know this rule as "protocol" too.
 };
 
 /// The fixed texts of a rule.
@@ -45,7 +46,7 @@ const RuleText& textOf(Rule rule);
 /// Returns whether breaking the rule is a protocol error (exit status 2) rather than a
 /// violation (exit status 1).
 inline bool isProtocolError(Rule rule) {
-  return rule == Rule::Protocol || rule == Rule::Determinism;
+  return rule == Rule::Protocol || rule == Rule::Determinism || rule == Rule::Crash;
 }
 
 /// A broken rule, and the run that broke it.

@@ -16,11 +16,23 @@ namespace raftcheck::core {
 /// How many election timeouts the protocol allows for progress.
 inline constexpr int kMaxTimeouts = 300;
 
+/// Returns whether the run omits races, noise and further endings. The tutorial's checks
+/// use the first seeds of the early milestones, which must stay quick, and must keep
+/// finding the tutorial's wrong versions.
+inline bool isBasicRun(const World& world) {
+  constexpr std::uint64_t kMaxBasicSeed = 300;
+  const bool isEarly = !world.plan().reaches(Milestone::Snapshots);
+  return world.size() == 1 || !world.plan().reaches(Milestone::Elections) ||
+         (isEarly && world.schedule().seed <= kMaxBasicSeed);
+}
+
 /// Lets time pass with a random mix of loss, delay, partitions, crashes and requests.
-void injectRandomFaults(World& world, std::uint64_t seed);
+/// Returns the node that seems to have been elected last.
+int injectRandomFaults(World& world, std::uint64_t seed);
 
 /// Plays situations that random faults rarely produce, with random variations.
-void playSituations(World& world, std::uint64_t seed);
+/// Returns the node that seems to have been elected last.
+int playSituations(World& world, std::uint64_t seed);
 
 /// Runs an ending, and fails the run if its rule is not met within `timeouts` election
 /// timeouts. It depends only on the world's state, so a replay can generate it again.

@@ -1,6 +1,7 @@
 #include "raftcheck/core/injector.hpp"
 
 #include <algorithm>
+#include <set>
 #include <utility>
 
 #include "base/text.hpp"
@@ -25,7 +26,6 @@ bool Injector::restart(int node) {
 int Injector::request(int node, const Request& request) {
   const int origin = world_.nextId();
   const auto call = static_cast<int>(world_.clients().calls().size());
-  origins_[call] = origin;
   const bool wasSent = inject(
       {.kind = Event::Kind::Request, .node = node, .origin = origin, .request = request});
   return wasSent ? call : -1;
@@ -35,7 +35,7 @@ bool Injector::repeat(int node, int call) {
   if (call < 0 || call >= std::ssize(world_.clients().calls())) return false;
   return inject({.kind = Event::Kind::Request,
                  .node = node,
-                 .origin = origins_[call],
+                 .origin = world_.clients().call(call).origin,
                  .request = world_.clients().call(call).request});
 }
 
@@ -80,9 +80,10 @@ bool Injector::inject(Event event) {
   event.time = world_.now();
   event.losesReplies = replyLossPercent_ > 0 && dice_.chance(replyLossPercent_);
   CrashChooser chooser;
-  if (crashesLeft_ > 0) {
+  if (crashesLeft_ > 0 || crashesEveryKind_) {
     chooser = [&](const std::vector<Output>& outputs) {
-      return chooseCrash(event, outputs);
+      return crashesEveryKind_ ? chooseCrashByKind(event, outputs)
+                               : chooseCrash(event, outputs);
     };
   }
   wasElection_ = wasCampaign_ = wasBroadcast_ = false;
@@ -126,6 +127,45 @@ int Injector::chooseCrash(const Event& event, const std::vector<Output>& outputs
     return dice_.chance(50) ? points : dice_.between(1, points);
   }
   return -1;
+}
+
+// Two steps are of one kind if they have the same types of input and output, and store
+// the same keys apart from digits.
+int Injector::chooseCrashByKind(const Event& event, const std::vector<Output>& outputs) {
+  using Kind = Output::Kind;
+  constexpr int kMaxCrashesOfOneKind = 2;
+  constexpr std::uint64_t kMaxCrashes = 30;
+  int points = 0;
+  int unfinished = 0;  // A crash after up to this many points loses a store.
+  std::vector<int> syncs;
+  bool isDirty = world_.hasUnsynced(event.node);
+  std::set<std::string> parts;
+  for (const Output& output : outputs) {
+    if (output.kind == Kind::InitOk || output.kind == Kind::Done) continue;
+    if (output.kind != Kind::Store) ++points;
+    if (output.kind == Kind::Sync && isDirty) syncs.push_back(points);
+    isDirty = output.kind == Kind::Store || (isDirty && output.kind != Kind::Sync);
+    if (isDirty) unfinished = points;
+    std::string part = output.kind == Kind::Reply ? "reply" : output.type + output.key;
+    std::erase_if(part, [](char letter) { return letter >= '0' && letter <= '9'; });
+    parts.insert(std::move(part));
+  }
+  if (points == 0 || world_.statistics().crashes >= kMaxCrashes) return -1;
+  std::string label = base::text(event.type, unfinished > 0 ? "!" : ">");
+  for (const std::string& part : parts) label += part;
+  int& crashes = crashesByKind_[label];
+  if (crashes == kMaxCrashesOfOneKind) return -1;
+  // A leader or candidate that crashes often leaves little else to test.
+  const bool isAnswer = event.kind == Event::Kind::Deliver && event.node != leader_;
+  const bool isChosen = unfinished > 0 ? chanceFor(label, {0, 30, 100})
+                        : isAnswer     ? chanceFor(label, {0, 0, 0, 10, 50})
+                                   : !syncs.empty() && chanceFor(label, {0, 0, 0, 10});
+  if (!isChosen) return -1;
+  ++crashes;
+  if (unfinished == 0) return dice_.chance(75) ? points : dice_.between(1, points);
+  std::erase_if(syncs, [&](int point) { return point > unfinished; });
+  if (!syncs.empty() && dice_.chance(70)) return dice_.elementOf(syncs);
+  return dice_.chance(70) ? unfinished : dice_.between(1, unfinished);
 }
 
 void Injector::observe(Event::Kind kind, int node) {

@@ -32,7 +32,7 @@ class Injector {
   bool restart(int node);
   /// Sends a new request, and returns its call.
   int request(int node, const Request& request);
-  /// Sends another copy of a request that this object sent before.
+  /// Sends another copy of an earlier request.
   bool repeat(int node, int call);
 
   /// Returns a write of a value that no earlier request used.
@@ -47,6 +47,9 @@ class Injector {
 
   /// Lets up to `count` more steps end in a crash.
   void allowCrashes(int count) { crashesLeft_ = count; }
+  /// Gives each kind of step a few crashes of its own from now on, so that frequent steps
+  /// do not use up the crashes before a rare one, such as a compaction, happens.
+  void crashInEveryKindOfStep() { crashesEveryKind_ = true; }
   /// Sets the share of steps whose replies to clients are lost.
   void loseReplies(int percent) { replyLossPercent_ = percent; }
 
@@ -83,14 +86,16 @@ class Injector {
  private:
   bool inject(Event event);
   int chooseCrash(const Event& event, const std::vector<Output>& outputs);
+  int chooseCrashByKind(const Event& event, const std::vector<Output>& outputs);
   void observe(Event::Kind kind, int node);
 
   int keys_;
   std::int64_t firstValue_;
   std::map<std::int64_t, std::vector<std::int64_t>> values_;  // Sent to each key.
-  std::map<int, int> origins_;
   std::map<std::string, int> percents_;
   int crashesLeft_ = 0;
+  bool crashesEveryKind_ = false;
+  std::map<std::string, int> crashesByKind_;
   int replyLossPercent_ = 0;
 
   int leader_ = 0;

@@ -217,11 +217,8 @@ std::optional<std::int64_t> Json::ceiling() const {
 Json Json::operator[](std::string_view key) const {
   if (kind() != Kind::Object) return {};
   const auto& tokens = document_->tokens_;
-  const std::string_view text = document_->text_;
   for (std::size_t i = index_ + 1; i < tokens[index_].next; i = tokens[i].next) {
-    // Two quotation marks and a colon surround the key.
-    const std::size_t length = tokens[i].begin - tokens[i].keyBegin - 3;
-    if (text.substr(tokens[i].keyBegin + 1, length) == key) return {document_, i};
+    if (document_->nameOf(i) == key) return {document_, i};
   }
   return {};
 }
@@ -233,6 +230,16 @@ std::vector<Json> Json::elements() const {
   found.reserve(tokens[index_].next - index_ - 1);
   for (std::size_t i = index_ + 1; i < tokens[index_].next; i = tokens[i].next) {
     found.emplace_back(document_, i);
+  }
+  return found;
+}
+
+std::vector<std::pair<std::string_view, Json>> Json::members() const {
+  std::vector<std::pair<std::string_view, Json>> found;
+  if (kind() != Kind::Object) return found;
+  const auto& tokens = document_->tokens_;
+  for (std::size_t i = index_ + 1; i < tokens[index_].next; i = tokens[i].next) {
+    found.emplace_back(document_->nameOf(i), Json(document_, i));
   }
   return found;
 }

@@ -11,6 +11,7 @@
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 namespace raftcheck::core {
@@ -46,6 +47,8 @@ class Json {
   Json operator[](std::string_view key) const;
   /// Returns the elements of an array; other values have none.
   std::vector<Json> elements() const;
+  /// Returns the names and values of an object's members; other values have none.
+  std::vector<std::pair<std::string_view, Json>> members() const;
 
  private:
   const JsonDocument* document_ = nullptr;
@@ -74,6 +77,12 @@ class JsonDocument {
     std::size_t next = 0;  // The first token that is not part of this value.
     std::int64_t number = 0;
   };
+
+  // Two quotation marks and a colon surround the name of a member.
+  std::string_view nameOf(std::size_t index) const {
+    const Token& token = tokens_[index];
+    return {text_.data() + token.keyBegin + 1, token.begin - token.keyBegin - 3};
+  }
 
   std::string text_;
   std::vector<Token> tokens_;

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "raftcheck/core/chain.hpp"
 #include "raftcheck/core/script.hpp"
 #include "raftcheck/core/timeline.hpp"
 
@@ -16,6 +17,7 @@ constexpr Millis kMinTimeout = 50;
 constexpr Millis kAssumedTimeout = 5'000;
 constexpr Millis kMaxMeasuredTime = 12'000;
 constexpr int kMaxMeasuredMessages = 3'000;
+constexpr int kMaxMeasuredEntries = 300;
 // The pace of the milestone `store`, whose node may have no timeout to measure.
 constexpr Millis kStorePace = 200;
 
@@ -64,8 +66,10 @@ void observeLeader(World& world, bool isTimeoutAssumed, Plan& plan) {
   observer.pause(only(leader));
   observer.partition(only(leader));
   const Millis start = observer.elapsed();
-  if (!observer.runFor(kMaxMeasuredTime, [&] { return observer.sender != leader; }))
-    return;
+  observer.runFor(kMaxMeasuredTime, [&] {
+    return observer.sender != leader || world.messageCount() > 2 * kMaxMeasuredMessages;
+  });
+  if (observer.sender == leader) return;
   const Millis failover = observer.elapsed() - start;
   if (isTimeoutAssumed || failover > 3 * plan.timeout)
     plan.pace = std::max(failover, kMinTimeout);
@@ -120,6 +124,16 @@ Preparation measure(Cluster& cluster, const Options& options) {
   run(1, [&](World& world) { observeLeader(world, median < kMinTimeout, plan); });
   run(1, [&](World& world) { plan.hasPreVote = usesPreVote(world); });
   return result;
+}
+
+std::optional<Failure> measureCompaction(Cluster& cluster, Plan& plan) {
+  World world(cluster, plan, {.seed = 1}, {.isMeasuring = true});
+  Script script(world, 0);
+  script.elect(0, script.everyone());
+  const int entries = commitLinks(script, 0, script.everyone(), kMaxMeasuredEntries, 1);
+  if (entries > 0) plan.compactionEntries = entries;
+  const std::optional<Failure> failure = world.finish().failure;
+  return failure && failure->isAccident ? failure : std::nullopt;
 }
 
 }  // namespace raftcheck::core

@@ -13,10 +13,13 @@ struct Design {
   std::string_view name = "plain";
   Features features = {.persistence = true, .exactlyOnce = true, .reset = true};
   bool reports = true;
+  bool reportsCompacted = true;  ///< Otherwise the reports end at the first snapshot.
   bool noOp = false;
   bool forwards = false;
-  bool preVote = false;          ///< Also ignores candidates while a leader is alive.
-  bool readIndex = false;        ///< Reads bypass the log after a round of heartbeats.
+  bool preVote = false;    ///< Also ignores candidates while a leader is alive.
+  bool readIndex = false;  ///< Reads bypass the log after a round of heartbeats.
+  bool lease = false;      ///< Reads are local while a majority has promised not to vote.
+  bool backsUpByOne = false;  ///< Each rejection causes a retry from one entry earlier.
   bool emptyHeartbeats = false;  ///< Entries follow only a request or a reply.
   bool lazy = false;             ///< Entries wait for the next heartbeat.
   bool defers = false;           ///< Syncs and messages wait for an immediate tick.
@@ -88,11 +91,26 @@ enum class Mistake {
   NeverSendsSnapshots,
   NeverDeletesRecords,
   RefusesEverything,
+  VoteSavedOnlyWithTerm,
+  LeaseWithoutPromise,
+  PromiseForgottenAtRestart,
+  LeaseStartsAtReply,
+  LeaseTooLong,
+  LeaseFromOneFollower,
+  ReadNamedByClient,
+  UnsavedOwnSnapshot,
+  LogSyncedBeforeSnapshot,
+  SessionsLostAtRestart,
+  SnapshotErasesLog,
+  AppendsBehindSnapshot,
+  VoterForgetsSnapshotTerm,
+  SendsSnapshotOnce,
+  RetriesSameAppend,
 };
 
 /// A mistake, and what a design needs so that the mistake is harmful.
 struct MistakeCase {
-  enum Needs { Nothing, EmptyHeartbeats, ReadIndex, Snapshots, SmallBatches };
+  enum Needs { Nothing, EmptyHeartbeats, ReadIndex, Lease, Snapshots, SmallBatches };
 
   Mistake mistake;
   std::string_view name;
@@ -158,6 +176,21 @@ inline constexpr std::array kMistakes = {
     RAFTCHECK_MISTAKE(NeverSendsSnapshots, Snapshots),
     RAFTCHECK_MISTAKE(NeverDeletesRecords, Snapshots),
     RAFTCHECK_MISTAKE(RefusesEverything),
+    RAFTCHECK_MISTAKE(VoteSavedOnlyWithTerm),
+    RAFTCHECK_MISTAKE(LeaseWithoutPromise, Lease),
+    RAFTCHECK_MISTAKE(PromiseForgottenAtRestart, Lease),
+    RAFTCHECK_MISTAKE(LeaseStartsAtReply, Lease),
+    RAFTCHECK_MISTAKE(LeaseTooLong, Lease),
+    RAFTCHECK_MISTAKE(LeaseFromOneFollower, Lease),
+    RAFTCHECK_MISTAKE(ReadNamedByClient, ReadIndex),
+    RAFTCHECK_MISTAKE(UnsavedOwnSnapshot, Snapshots),
+    RAFTCHECK_MISTAKE(LogSyncedBeforeSnapshot, Snapshots),
+    RAFTCHECK_MISTAKE(SessionsLostAtRestart, Snapshots),
+    RAFTCHECK_MISTAKE(SnapshotErasesLog, Snapshots),
+    RAFTCHECK_MISTAKE(AppendsBehindSnapshot, Snapshots),
+    RAFTCHECK_MISTAKE(VoterForgetsSnapshotTerm, Snapshots),
+    RAFTCHECK_MISTAKE(SendsSnapshotOnce, Snapshots),
+    RAFTCHECK_MISTAKE(RetriesSameAppend),
 };
 #undef RAFTCHECK_MISTAKE
 
@@ -165,6 +198,7 @@ inline constexpr std::array kMistakes = {
 inline Design exposing(const MistakeCase& mistake, Design design) {
   if (mistake.needs == MistakeCase::EmptyHeartbeats) design.emptyHeartbeats = true;
   if (mistake.needs == MistakeCase::ReadIndex) design.readIndex = design.noOp = true;
+  if (mistake.needs == MistakeCase::Lease) design.lease = true;
   if (mistake.needs == MistakeCase::Snapshots) design.features.snapshots = true;
   if (mistake.needs == MistakeCase::SmallBatches && design.noOp) design.maxBatch = 8;
   return design;

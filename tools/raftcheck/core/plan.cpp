@@ -40,6 +40,7 @@ std::vector<std::string> untested(const Plan& plan) {
           "Terms and logs were not checked, because the node does not report its "
           "`state`.");
     }
+    sentences.emplace_back("Membership changes are never tested.");
   }
   return sentences;
 }

@@ -74,9 +74,10 @@ struct Plan {
   /// does not wait for an election timeout.
   Millis pace = 5000;
   /// The types of message that only a leader sends; empty if the types do not tell. This
-  /// field and the next one guide the schedules, and no rule depends on them.
+  /// field and the next two guide the schedules, and no rule depends on them.
   std::vector<std::string> leaderTypes = {};
   bool hasPreVote = false;
+  int compactionEntries = 20;  ///< The requests after which a new cluster compacts.
 
   /// Returns whether the rules and faults of `milestone` are part of the test.
   bool reaches(Milestone milestone) const {

@@ -11,6 +11,7 @@ namespace {
 
 using base::text;
 
+constexpr std::int64_t kMaxCompactedEntries = 0x7fffffff;
 constexpr std::array<std::string_view, 3> kRoleNames = {"follower", "candidate",
                                                         "leader"};
 
@@ -52,6 +53,11 @@ std::string parseState(const Json& json, State& state) {
   state.term = *term;
   state.commit = json["commit"].isAbsent() ? 0 : json["commit"].integer().value_or(-1);
   if (state.commit < 0) return wrong("commit", "the number of committed entries");
+  const Json compacted = json["compacted"];
+  state.compacted = compacted.isAbsent() ? 0 : compacted.integer().value_or(-1);
+  if (state.compacted < 0 || state.compacted > kMaxCompactedEntries) {
+    return wrong("compacted", "the number of entries that the snapshot replaces");
+  }
   if (!isListOrAbsent(json["log"])) return wrong("log", "a list of terms");
   const std::vector<Json> entries = json["log"].elements();
   state.log.reserve(entries.size());

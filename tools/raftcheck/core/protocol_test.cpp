@@ -61,6 +61,7 @@ TEST(Protocol, EachViolationGetsOneLineThatNamesIt) {
       {doneWith(R"({"role":"Leader","term":1})"), "`role` is \"Leader\""},
       {doneWith(R"({"role":"leader"})"), "without `term`"},
       {doneWith(R"({"role":"leader","term":1,"commit":-1})"), "`commit` is -1"},
+      {doneWith(R"({"role":"leader","term":1,"compacted":-1})"), "`compacted` is -1"},
       {doneWith(R"({"role":"leader","term":1,"log":[{}]})"), "a list of terms"},
   };
   for (const auto& [line, expected] : cases) {

@@ -61,7 +61,7 @@ class TestRaft {
     Int term = 0, kind = NoOp, client = 0, id = 0, key = 0, value = 0, from = 0;
   };
   struct Peer {
-    Int next = 1, match = 0, round = 0;
+    Int next = 1, match = 0, round = 0, snapshot = 0;
   };
   struct PendingRead {
     Entry request;
@@ -148,13 +148,13 @@ class TestRaft {
                      : design_.pollInterval > 0 ? nextPoll_
                                                 : deadline_;
     std::string body = "\"done\"" + field("wake", wake);
-    if (design_.reports && base_ == 0 && !isWaiting) {
+    if (design_.reports && (base_ == 0 || design_.reportsCompacted) && !isWaiting) {
       std::vector<Int> terms;
       for (const Entry& entry : log_) terms.push_back(entry.term);
       body += R"(,"state":{"role":")";
       body += role_ == Leader ? "leader" : role_ == Candidate ? "candidate" : "follower";
       body += "\"" + field("term", term_) + field("commit", commit_) + R"(,"log":)" +
-              list(terms) + "}";
+              list(terms) + (base_ > 0 ? field("compacted", base_) : "") + "}";
     }
     out_->push_back(line("tester", body));
   }
@@ -208,6 +208,8 @@ class TestRaft {
       vote_ = numbers(records["ballot"])[1];
     }
     if (!records["snapshot"].isAbsent()) loadSnapshot(records["snapshot"]);
+    if (has(SessionsLostAtRestart)) sessions_.clear();
+    if (!has(PromiseForgottenAtRestart)) heard_ = now_;
     for (Json one; !(one = records[base::text(last() + 1)]).isAbsent();)
       log_.push_back(decode(one));
     const Features& features = design_.features;
@@ -294,6 +296,7 @@ class TestRaft {
     const Int index = number(request["last"]);
     const Int term = number(request["last_term"]);
     if (has(VotesForAnyLog)) return true;
+    if (has(VoterForgetsSnapshotTerm) && log_.empty()) return term > 0 || base_ == 0;
     if (has(VotesByLength)) return index >= last();
     if (has(VotesByLastTerm)) return term >= termAt(last());
     if (has(VotesByTermOrLength)) return term > termAt(last()) || index >= last();
@@ -314,6 +317,9 @@ class TestRaft {
       if (role_ == PreCandidate && term == term_ + 1) countVote(from);
       return;
     }
+    const bool hasPromised = design_.lease && now_ < heard_ + design_.timeout;
+    if (type == "vote" && hasPromised && !has(LeaseWithoutPromise)) return;
+    const bool isNewTerm = term > term_;
     if (term > term_ && has(LeaderIgnoresNewTerm) && role_ == Leader) term_ = term;
     if (term > term_) follow(term);
     if (type == "vote") {
@@ -322,7 +328,7 @@ class TestRaft {
       const bool grants = term == term_ && isFree && isUpToDate(body);
       if (grants) {
         vote_ = from;
-        saveBallot();
+        if (isNewTerm || !has(VoteSavedOnlyWithTerm)) saveBallot();
         restartTimer();
       }
       send(from, "voted", field("ok", grants));
@@ -341,7 +347,8 @@ class TestRaft {
       restartTimer();
       const std::optional<Int> match =
           type == "append" ? onAppend(body) : onSnapshot(body);
-      const Int hint = std::min(last(), number(body["prev"]) - 1);
+      const Int earlier = number(body["prev"]) - 1;
+      const Int hint = design_.backsUpByOne ? earlier : std::min(last(), earlier);
       send(from, "appended",
            field("ok", match.has_value()) + field("index", match.value_or(hint)) +
                field("round", number(body["round"])));
@@ -362,10 +369,38 @@ class TestRaft {
     }
   }
 
+  static Int nameOf(const PendingRead& read) {
+    return 10'000 * read.request.client + read.request.id;
+  }
+
+  // Returns the number that a follower copies into its reply.
+  Int stamp() const {
+    if (has(ReadNamedByClient)) return reads_.empty() ? 0 : nameOf(reads_.back());
+    return design_.lease ? now_ : round_;
+  }
+
+  // Returns the round of reads, or the start of the lease, that a reply confirms.
+  Int confirmedBy(Int copied) const {
+    if (has(CountsOldHeartbeats) || has(LeaseStartsAtReply)) return stamp();
+    if (!has(ReadNamedByClient)) return copied;
+    const auto read = std::ranges::find(reads_, copied, nameOf);
+    return read == reads_.end() ? 0 : read->round;
+  }
+
+  bool holdsLease() const {
+    const Int length = has(LeaseTooLong) ? design_.timeout * 6 / 5 : design_.timeout;
+    const auto promises = std::ranges::count_if(peers_, [&](const Peer& one) {
+      return one.round > 0 && now_ < one.round + length;
+    });
+    return design_.lease && promises + 1 >= (has(LeaseFromOneFollower) ? 2 : majority());
+  }
+
   void sendAppend(int to, bool isEmpty) {
     const Int previous = std::min(peer(to).next - 1, last());
     if (previous < base_ && !has(NeverSendsSnapshots)) {
-      return send(to, "snapshot", R"(,"data":)" + snapshot_ + field("round", round_));
+      const bool wasSent = std::exchange(peer(to).snapshot, base_) == base_;
+      if (!wasSent || !has(SendsSnapshotOnce))
+        return send(to, "snapshot", R"(,"data":)" + snapshot_ + field("round", stamp()));
     }
     const Int first = std::max(previous, base_) + 1;
     std::string entries;
@@ -374,7 +409,7 @@ class TestRaft {
     }
     send(to, "append",
          field("prev", first - 1) + field("prev_term", termAt(first - 1)) +
-             field("commit", commit_) + field("round", round_) + R"(,"entries":[)" +
+             field("commit", commit_) + field("round", stamp()) + R"(,"entries":[)" +
              entries + "]");
   }
 
@@ -391,6 +426,7 @@ class TestRaft {
                          (has(IgnoresPreviousTerm) && index <= last());
     const bool isUnchecked = has(UncheckedHeartbeats) && entries.empty();
     if (!matches && !isUnchecked) return std::nullopt;
+    if (has(AppendsBehindSnapshot) && index == 0) index = base_;
     const bool wasDirty = isDirty_;
     const Int oldLast = last();
     if (has(AlwaysTruncates)) truncate(index);
@@ -418,7 +454,8 @@ class TestRaft {
   Int onSnapshot(const Json& body) {
     const std::vector<Int> position = numbers(body["data"].elements()[0]);
     if (position[0] <= commit_ && !has(InstallsOldSnapshots)) return position[0];
-    if (position[0] <= base_ || termAt(position[0]) != position[1]) truncate(base_);
+    const bool matches = termAt(position[0]) == position[1];
+    if (position[0] <= base_ || !matches || has(SnapshotErasesLog)) truncate(base_);
     discardUpTo(position[0]);
     loadSnapshot(body["data"]);
     if (!has(UnsavedSnapshot)) store("snapshot", snapshot_);
@@ -430,8 +467,11 @@ class TestRaft {
     // The rejection of an append from an earlier term says nothing about this term.
     if (body["index"].isAbsent()) return;
     const Int index = has(MatchesLeadersEnd) && isOk ? last() : number(body["index"]);
-    one.round =
-        has(CountsOldHeartbeats) ? round_ : std::max(one.round, number(body["round"]));
+    one.round = std::max(one.round, confirmedBy(number(body["round"])));
+    if (!isOk && (design_.backsUpByOne || has(RetriesSameAppend))) {
+      if (!has(RetriesSameAppend)) one.next = std::max(index, one.match) + 1;
+      return sendAppend(from, false);
+    }
     const Int next = one.next;
     if (isOk) {
       one.match = std::max(one.match, index);
@@ -480,7 +520,8 @@ class TestRaft {
       return send(leader_, "forward", R"(,"request":)" + encode(request));
     }
     if (role_ != Leader || has(RefusesEverything)) return answer(request, -11);
-    if (request.kind == Read && has(LocalReads)) return answer(request, execute(request));
+    const bool isLocal = has(LocalReads) || (holdsLease() && termAt(commit_) == term_);
+    if (request.kind == Read && isLocal) return answer(request, execute(request));
     if (request.kind == Read && design_.readIndex) {
       const bool isCurrent = termAt(commit_) == term_ || has(ReadsBeforeOwnCommit);
       reads_.push_back({request, isCurrent ? commit_ : last(), ++round_});
@@ -544,7 +585,8 @@ class TestRaft {
     discardUpTo(applied_);
     base_ = applied_;
     snapshot_ = encodeSnapshot();
-    store("snapshot", snapshot_);
+    if (has(LogSyncedBeforeSnapshot)) out_->push_back(line("tester", "\"sync\""));
+    if (!has(UnsavedOwnSnapshot)) store("snapshot", snapshot_);
   }
 
   Design design_;
@@ -603,6 +645,7 @@ inline const std::array kDesigns = {
            .heartbeat = 100},
     Design{.name = "lazy snapshots",
            .features = {true, true, true, true},
+           .reportsCompacted = false,
            .forwards = true,
            .lazy = true,
            .heartbeat = 120,
@@ -617,6 +660,11 @@ inline const std::array kDesigns = {
            .timeout = 50,
            .spread = 4950,
            .heartbeat = 40},
+    Design{.name = "lease reads", .lease = true},
+    Design{.name = "ReadIndex, backs up by one",
+           .noOp = true,
+           .readIndex = true,
+           .backsUpByOne = true},
 };
 
 }  // namespace raftcheck::test

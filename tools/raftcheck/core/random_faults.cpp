@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "raftcheck/core/generators.hpp"
+#include "raftcheck/core/races.hpp"
 #include "raftcheck/core/timeline.hpp"
 
 namespace raftcheck::core {
@@ -40,12 +41,14 @@ class RandomFaults : public Timeline {
 
   void run() {
     if (on_.bounce) allowCrashes(8);
+    if (on_.bounce && !isBasicRun(world_) && dice_.chance(50)) crashInEveryKindOfStep();
+    const auto maxCalls = std::ssize(world_.clients().calls()) + kMaxRandomRequests;
     if (on_.loss) loseReplies(lossPercent_);
     after(pace_, [this] { sendRequestsForever(); });
     after(pace_, [this] { injectFaultsForever(); });
-    runFor(pace_ * dice_.pick({6, 8, 12, 15, 15, 25}), [this] {
+    runFor(pace_ * dice_.pick({6, 8, 12, 15, 15, 25}), [&] {
       return world_.messageCount() > kMaxRandomMessages ||
-             std::ssize(world_.clients().calls()) > kMaxRandomRequests ||
+             std::ssize(world_.clients().calls()) > maxCalls ||
              world_.statistics().steps > kMaxRandomSteps;
     });
   }
@@ -178,8 +181,14 @@ class RandomFaults : public Timeline {
 
 }  // namespace
 
-void injectRandomFaults(World& world, std::uint64_t seed) {
-  RandomFaults(world, seed).run();
+int injectRandomFaults(World& world, std::uint64_t seed) {
+  if (!isBasicRun(world)) {
+    Script script(world, ~seed);
+    approachCompaction(script);
+  }
+  RandomFaults faults(world, seed);
+  faults.run();
+  return faults.leader();
 }
 
 }  // namespace raftcheck::core

@@ -16,9 +16,21 @@ struct State {
 
   Role role = Role::Follower;
   std::int64_t term = 0;
-  std::vector<std::int64_t> log = {};  ///< The term of each entry.
+  std::vector<std::int64_t> log = {};  ///< The term of each entry after the snapshot.
   std::int64_t commit = 0;
+  std::int64_t compacted = 0;  ///< The number of entries that the snapshot replaces.
 
+  /// Returns the index of the last entry, counting from 1.
+  std::int64_t lastIndex() const { return compacted + std::ssize(log); }
+  /// Returns the term of an entry, or nullopt if `log` does not hold that index.
+  std::optional<std::int64_t> termAt(std::int64_t index) const {
+    if (index <= compacted || index > lastIndex()) return std::nullopt;
+    return log[static_cast<std::size_t>(index - compacted - 1)];
+  }
+  /// Returns whether the node neither holds this entry nor has compacted its index.
+  bool lacks(std::int64_t index, std::int64_t entryTerm) const {
+    return index > compacted && termAt(index) != entryTerm;
+  }
   bool operator==(const State&) const = default;
 };
 
@@ -65,6 +77,7 @@ struct Call {
   int refusals = 0;         ///< How often error 11 was returned.
   std::uint64_t start = 0;  ///< The step that delivered the first copy, from 0.
   std::uint64_t end = 0;    ///< The step that gave the result.
+  int origin = 0;           ///< The number that the copies share in the schedule.
 };
 
 /// A replayed run.

@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "raftcheck/core/abridge.hpp"
 #include "raftcheck/core/check.hpp"
 #include "raftcheck/core/raft_test.hpp"
 
@@ -56,6 +57,30 @@ TEST(Story, TellsEachEventAndThenTheBrokenRule) {
       describeFailure(recording),
       testing::ContainsRegex("^Two leaders in one term.*  8\\. n2 receives.*n1 and n2 "
                              "both became leader of term 1.*Store and sync"));
+}
+
+TEST(Story, LongValueHidesNoLaterField) {
+  const std::string body = R"({"type":"append","entries":[")" + std::string(300, 'x') +
+                           R"("],"leader_commit":7})";
+  EXPECT_THAT(core::describeMessage("append", body),
+              testing::EndsWith("xx...],leader_commit:7}"));
+}
+
+TEST(Story, OmitsOpaqueFields) {
+  const std::string body = R"({"_raw":"AAEC","log":[{"_id":1,"key":"_a"}],"type":"put"})";
+  EXPECT_EQ(core::describeMessage("put", body), "put {log:[{key:_a}]}");
+  EXPECT_EQ(core::withoutOpaqueFields(body), R"({"log":[{"key":"_a"}],"type":"put"})");
+}
+
+TEST(Story, ShowsTheLogAfterASnapshot) {
+  InProcessCluster cluster(
+      raftStarter({.features = {true, true, true, true}}, Mistake::UnsavedOwnSnapshot));
+  const Recording recording = check(cluster, {}, 100).failed.value();
+  EXPECT_THAT(
+      storyOf(recording),
+      testing::Contains(testing::HasSubstr("now has the log [(snapshot to index ")));
+  EXPECT_THAT(traceOf(recording),
+              testing::ContainsRegex("A snapshot holds.*\"snapshot\":true"));
 }
 
 TEST(Inputs, RepeatOneLifeOfANode) {

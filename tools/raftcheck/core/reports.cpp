@@ -29,7 +29,7 @@ std::optional<Failure> Reports::add(int node, const State& state) {
   if (isLeader) failure = checkLeader(node, state);
   if (!failure && checksLogs_) failure = checkLog(node, state, latest);
   if (!failure && checksCommit_) failure = checkCommit(node, state);
-  if (isLeader && checksLogs_) leaders_[state.term].log = state.log;
+  if (isLeader && checksLogs_) leaders_[state.term].state = state;
   latest.state = state;
   latest.isCurrent = true;
   return failure;
@@ -42,45 +42,45 @@ std::optional<Failure> Reports::checkLeader(int node, const State& state) {
                     text("n", first, " and n", node, " both became leader of term ",
                          state.term, "."));
   }
-  for (std::size_t i = 0; i < committed_.size(); ++i) {
-    const Committed& entry = committed_[i];
-    if (entry.nodeTerm >= state.term) continue;
-    if (i < state.log.size() && state.log[i] == entry.term) continue;
-    return conflict(Rule::LeaderCompleteness, entry.node,
-                    text("n", node, " leads term ", state.term, " with the log ",
-                         describeLog(state.log), ", which lacks entry ", i + 1,
-                         " of term ", entry.term, "; n", entry.node,
-                         " committed that entry in term ", entry.nodeTerm, "."));
+  for (auto at = committed_.upper_bound(state.compacted); at != committed_.end(); ++at) {
+    const auto& [index, entry] = *at;
+    if (entry.nodeTerm >= state.term || !state.lacks(index, entry.term)) continue;
+    return conflict(
+        Rule::LeaderCompleteness, entry.node,
+        text("n", node, " leads term ", state.term, " with the log ", describeLog(state),
+             ", which lacks entry ", index, " of term ", entry.term, "; n", entry.node,
+             " committed that entry in term ", entry.nodeTerm, "."));
   }
   return std::nullopt;
 }
 
 std::optional<Failure> Reports::checkLog(int node, const State& state,
                                          const Latest& before) {
-  const std::vector<std::int64_t>& old = before.state.log;
-  const auto kept =
-      static_cast<std::size_t>(std::ranges::mismatch(old, state.log).in1 - old.begin());
+  const State& old = before.state;
+  std::int64_t changed = old.compacted + 1;
+  while (changed <= old.lastIndex() && !state.lacks(changed, *old.termAt(changed)))
+    ++changed;
   // After a gap in the reports, an earlier leader may have removed the entry.
   const auto leader = leaders_.find(state.term);
-  if (before.isCurrent && kept < old.size() && leader != leaders_.end()) {
-    const std::vector<std::int64_t>& wanted = leader->second.log;
-    if (kept < wanted.size() && wanted[kept] == old[kept]) {
+  if (before.isCurrent && changed <= old.lastIndex() && leader != leaders_.end()) {
+    if (leader->second.state.termAt(changed) == old.termAt(changed)) {
       return conflict(
           Rule::EntriesKept, leader->second.node,
           text("n", node, " changed its log from ", describeLog(old), " to ",
-               describeLog(state.log), ", although n", leader->second.node,
-               ", the leader of term ", state.term, ", holds entry ", kept + 1, "."));
+               describeLog(state), ", although n", leader->second.node,
+               ", the leader of term ", state.term, ", holds entry ", changed, "."));
     }
   }
   // If every entry always follows the same term, then logs match by induction.
-  for (std::size_t i = std::max<std::size_t>(kept, 1); i < state.log.size(); ++i) {
-    const Predecessor mine = {state.log[i - 1], node};
+  for (std::int64_t i = std::max(changed, state.compacted + 2); i <= state.lastIndex();
+       ++i) {
+    const Predecessor mine = {*state.termAt(i - 1), node};
     const Predecessor known =
-        predecessors_.try_emplace({i, state.log[i]}, mine).first->second;
+        predecessors_.try_emplace({i, *state.termAt(i)}, mine).first->second;
     if (known.term == mine.term) continue;
     return conflict(
         Rule::LogMatching, known.node,
-        text("Entry ", i + 1, " of term ", state.log[i], " follows an entry of term ",
+        text("Entry ", i, " of term ", *state.termAt(i), " follows an entry of term ",
              mine.term, " on n", node, ", but followed one of term ", known.term, " on n",
              known.node, "."));
   }
@@ -88,18 +88,19 @@ std::optional<Failure> Reports::checkLog(int node, const State& state,
 }
 
 std::optional<Failure> Reports::checkCommit(int node, const State& state) {
-  if (state.commit > std::ssize(state.log)) {
+  if (state.commit > state.lastIndex()) {
     return Failure{Rule::CommitWithinLog,
                    text("n", node, " has commit index ", state.commit,
-                        ", but its log ends at index ", state.log.size(), ".")};
+                        ", but its log ends at index ", state.lastIndex(), ".")};
   }
-  for (std::size_t i = 0; i < static_cast<std::size_t>(state.commit); ++i) {
-    const Committed mine = {state.log[i], node, state.term};
-    if (i == committed_.size()) committed_.push_back(mine);
-    Committed& known = committed_[i];
+  auto at = committed_.upper_bound(state.compacted);
+  for (std::int64_t i = state.compacted + 1; i <= state.commit; ++i, ++at) {
+    const Committed mine = {*state.termAt(i), node, state.term};
+    if (at == committed_.end() || at->first != i) at = committed_.emplace(i, mine).first;
+    Committed& known = at->second;
     if (known.term != mine.term) {
       return conflict(Rule::StateMachineSafety, known.node,
-                      text("At index ", i + 1, ", n", known.node,
+                      text("At index ", i, ", n", known.node,
                            " committed an entry of term ", known.term, ", and now n",
                            node, " has committed an entry of term ", mine.term, "."));
     }
@@ -108,13 +109,15 @@ std::optional<Failure> Reports::checkCommit(int node, const State& state) {
   return std::nullopt;
 }
 
-std::string describeLog(const std::vector<std::int64_t>& log) {
+std::string describeLog(const State& state) {
+  const std::vector<std::int64_t>& log = state.log;
   constexpr std::size_t kMaxShownEntries = 16;
   const std::size_t hidden = log.size() > kMaxShownEntries ? log.size() - 12 : 0;
-  std::string out = hidden == 0 ? "[" : text("[(", hidden, " entries)");
-  for (std::size_t i = hidden; i < log.size(); ++i)
-    out += text(i == 0 ? "" : " ", log[i]);
-  return out + "]";
+  std::string out;
+  if (state.compacted > 0) out += text(" (snapshot to index ", state.compacted, ")");
+  if (hidden > 0) out += text(" (", hidden, " entries)");
+  for (std::size_t i = hidden; i < log.size(); ++i) out += text(" ", log[i]);
+  return "[" + out.erase(0, 1) + "]";
 }
 
 }  // namespace raftcheck::core

@@ -43,7 +43,7 @@ class Reports {
   };
   struct Leader {
     int node = 0;
-    std::vector<std::int64_t> log = {};
+    State state = {};
   };
   // An entry's term, and the report with the lowest term that called it committed.
   struct Committed {
@@ -65,11 +65,12 @@ class Reports {
   bool checksCommit_;
   std::array<Latest, kMaxNodes> nodes_;
   std::map<std::int64_t, Leader> leaders_;
-  std::vector<Committed> committed_;
-  std::map<std::pair<std::size_t, std::int64_t>, Predecessor> predecessors_;
+  std::map<std::int64_t, Committed> committed_;  // By index.
+  std::map<std::pair<std::int64_t, std::int64_t>, Predecessor> predecessors_;
 };
 
-/// Returns a log's terms in the form "[1 1 2]". A long log shows only its end.
-std::string describeLog(const std::vector<std::int64_t>& log);
+/// Returns a log's terms in the form "[1 1 2]" or "[(snapshot to index 20) 2]". A long
+/// log shows only its end.
+std::string describeLog(const State& state);
 
 }  // namespace raftcheck::core

@@ -49,6 +49,21 @@ TEST(Reports, AllowWhatACorrectRaftDoes) {
             std::nullopt);
 }
 
+TEST(Reports, CountTheEntriesOfASnapshot) {
+  const auto after = [](const State& state) {
+    return ruleBrokenBy(
+        {{0, {kLeads, 2, {1, 1, 2}, 3}}, {1, {kFollows, 2, {1, 1, 2}}}, {1, state}},
+        Milestone::Snapshots);
+  };
+  EXPECT_EQ(after({kLeads, 3, {2}, 3, 2}), std::nullopt);
+  EXPECT_EQ(after({kLeads, 3, {}, 0, 3}), std::nullopt);
+  EXPECT_EQ(after({kLeads, 3, {}, 2, 2}), Rule::LeaderCompleteness);
+  EXPECT_EQ(after({kFollows, 2, {}, 2, 2}), Rule::EntriesKept);
+  EXPECT_EQ(after({kFollows, 3, {2, 2}, 1, 1}), Rule::LogMatching);
+  EXPECT_EQ(after({kFollows, 3, {3}, 3, 2}), Rule::StateMachineSafety);
+  EXPECT_EQ(after({kFollows, 2, {2}, 4, 2}), Rule::CommitWithinLog);
+}
+
 TEST(Reports, RulesOnLogsApplyOnlyToANamedMilestone) {
   const std::vector<std::pair<int, State>> erased = {
       {0, {kLeads, 1, {1, 1}}}, {1, {kFollows, 1, {1, 1}}}, {1, {kFollows, 1, {1}}}};

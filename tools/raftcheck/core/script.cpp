@@ -37,7 +37,7 @@ void Script::exchange(NodeSet group, int limit, const std::function<bool()>& isD
   while (limit > 0 && !world_.failure()) {
     if (pending_.empty()) {
       wakeEagerNodes();
-      if (pending_.empty() || (isDone && isDone())) return;
+      if (pending_.empty() || (isDone && isDone())) break;
     }
     if (dice_.chance(disorderPercent_)) {
       std::swap(pending_.front(),
@@ -47,15 +47,17 @@ void Script::exchange(NodeSet group, int limit, const std::function<bool()>& isD
     pending_.pop_front();
     const NodeSet ends =
         only(world_.message(index).from) | only(world_.message(index).to);
-    if ((ends & ~group) != 0 || dice_.chance(disorderPercent_ / 2)) {
+    if ((ends & ~group) != 0 || contains(muted_, world_.message(index).from) ||
+        dice_.chance(disorderPercent_ / 2)) {
       held_.push_back(index);
       continue;
     }
     if (world_.schedule().hasCopies && dice_.chance(disorderPercent_))
       held_.push_back(index);
     --limit;
-    if (deliver(index) && isDone && isDone()) return;
+    if (deliver(index) && isDone && isDone()) break;
   }
+  afterMove_();
 }
 
 void Script::pass(NodeSet from, NodeSet to) {
@@ -70,6 +72,17 @@ void Script::pass(NodeSet from, NodeSet to) {
     if (world_.schedule().hasCopies) held_.push_back(index);
   }
   wakeEagerNodes();
+  afterMove_();
+}
+
+int Script::deliverAny() {
+  wakeEagerNodes();
+  if (pending_.empty()) return -1;
+  const auto chosen = pending_.begin() + dice_.below(std::ssize(pending_));
+  const int index = *chosen;
+  if (!world_.schedule().hasCopies || !dice_.chance(15)) pending_.erase(chosen);
+  deliver(index);
+  return world_.message(index).to;
 }
 
 void Script::hold() {
@@ -103,12 +116,12 @@ void Script::release(NodeSet from, NodeSet to, int percent) {
 void Script::campaign(int node, NodeSet voters) {
   timeout(node);
   if (!world_.plan().hasPreVote) return;
-  std::deque<int> others;
+  std::deque<int> rest;
   for (const int index : std::exchange(pending_, {})) {
-    (world_.message(index).from == node ? pending_ : others).push_back(index);
+    (world_.message(index).from == node ? pending_ : rest).push_back(index);
   }
   exchange(voters | only(node), kMaxDeliveries, [this] { return wasCampaign(); });
-  pending_.insert(pending_.end(), others.begin(), others.end());
+  pending_.insert(pending_.end(), rest.begin(), rest.end());
 }
 
 bool Script::elect(int node, NodeSet voters) {
@@ -138,6 +151,20 @@ bool Script::elect(int node, NodeSet voters) {
   return isElected;
 }
 
+bool Script::establish(int node) {
+  if (!elect(node, everyone())) return false;
+  exchange(everyone());
+  for (int i = dice_.pick({0, 1, 1, 2}); i > 0; --i) serve(node, anyWrite(), everyone());
+  return true;
+}
+
+void Script::takeOver(int node, NodeSet absent) {
+  const NodeSet voters = quorum(only(node), absent);
+  if (!elect(node, voters)) return;
+  if (dice_.chance(50)) serve(node, anyWrite(), voters);
+  readKeys(node, voters);
+}
+
 void Script::flush(int node) {
   wakeEagerNodes();
   const auto isOwn = [&](int index) { return world_.message(index).from == node; };
@@ -159,10 +186,9 @@ bool Script::serve(int node, const Request& next, NodeSet group) {
 }
 
 void Script::readKeys(int node, NodeSet group) {
-  constexpr std::int64_t kMaxReadKey = 7;
   std::set<std::int64_t> keys;
   for (const Call& call : world_.clients().calls()) {
-    if (call.request.type != Request::Type::Read && call.request.key <= kMaxReadKey) {
+    if (call.request.type != Request::Type::Read && call.request.key <= kChainKey) {
       keys.insert(call.request.key);
     }
   }

@@ -7,11 +7,15 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "raftcheck/core/injector.hpp"
 
 namespace raftcheck::core {
+
+/// The key of chain.hpp. Random requests use the keys below it.
+inline constexpr std::int64_t kChainKey = 8;
 
 /// The moves of which directed situations consist. A new message is *pending*. A message
 /// that a move leaves out is *held*, and may still be released later.
@@ -27,6 +31,9 @@ class Script : public Injector {
                 const std::function<bool()>& isDone = {});
   /// Delivers the messages now pending from `from` to `to`; their replies stay pending.
   void pass(NodeSet from, NodeSet to);
+  /// Delivers one pending message at random. Returns its receiver, or -1 if there is
+  /// none.
+  int deliverAny();
   /// Holds all pending messages.
   void hold();
   /// Loses the pending and held messages from `from` to `to`.
@@ -38,6 +45,10 @@ class Script : public Injector {
   void campaign(int node, NodeSet voters);
   /// Tries to make `voters` elect the node. The new leader's first messages stay pending.
   bool elect(int node, NodeSet voters);
+  /// Elects a node, and lets all nodes learn of it and of a few writes.
+  bool establish(int node);
+  /// Elects a node without the help of `absent`, and looks for lost writes through it.
+  void takeOver(int node, NodeSet absent);
   /// Makes a leader send its entries, unless some of its messages are pending already.
   void flush(int node);
   /// Lets `group` work until the call has a result, for a few heartbeats at most.
@@ -49,10 +60,22 @@ class Script : public Injector {
   /// Restarts the nodes, if the run may crash them.
   void restartAll(NodeSet nodes);
 
+  /// Returns all nodes but these.
+  NodeSet others(NodeSet nodes) const { return everyone() & ~nodes; }
+  /// Returns a write to one of the run's keys.
+  Request anyWrite() { return newWrite(anyKey()); }
+  /// Returns what the node sent when it last asked for votes.
+  Effects campaignOf(int node) const {
+    return campaigns_[static_cast<std::size_t>(node)];
+  }
   /// Returns a smallest majority that holds `wanted`, and avoids `unwanted` if it can.
   NodeSet quorum(NodeSet wanted, NodeSet unwanted = 0);
   /// Sets the share of messages that `exchange` delivers out of order, holds or copies.
   void setDisorder(int percent) { disorderPercent_ = percent; }
+  /// Makes `exchange` hold what these nodes send, although they still receive messages.
+  void mute(NodeSet nodes) { muted_ = nodes; }
+  /// Calls `action` after each `exchange` and `pass`, which `action` itself must not use.
+  void afterEachMove(std::function<void()> action) { afterMove_ = std::move(action); }
 
  private:
   void afterEvent(Event::Kind kind, int node) override;
@@ -61,6 +84,8 @@ class Script : public Injector {
   std::deque<int> pending_;
   std::vector<int> held_;
   int disorderPercent_ = 0;
+  NodeSet muted_ = 0;
+  std::function<void()> afterMove_ = [] {};
   // The request for a vote that the newest leader sent to each node.
   std::array<std::optional<int>, kMaxNodes> voteRequests_;
   std::array<Effects, kMaxNodes> campaigns_;

@@ -20,6 +20,8 @@ using Events = std::vector<Event>;
 // The budget is counted in steps, not in seconds, so the result is the same everywhere.
 constexpr std::uint64_t kMaxShrinkSteps = 200'000;
 constexpr std::uint64_t kStepsPerProcessStart = 50;
+// A stuck leader sends all its unacknowledged entries again and again.
+constexpr std::uint64_t kCostOfStuckStep = 10;
 // A stuck cluster takes long to fail, so the search waits less than the rule allows.
 constexpr int kShrinkTimeouts = 25;
 
@@ -64,7 +66,8 @@ class Shrinker {
     Outcome outcome = world.finish();
     const std::uint64_t starts =
         outcome.statistics.crashes + static_cast<std::uint64_t>(world.size());
-    spent_ += outcome.statistics.steps +
+    const bool isStuck = outcome.failure && outcome.failure->rule == Rule::Progress;
+    spent_ += outcome.statistics.steps * (isStuck ? kCostOfStuckStep : 1) +
               (plan_.declared.reset ? 0 : starts * kStepsPerProcessStart);
     return std::move(outcome.failure);
   }
@@ -187,7 +190,8 @@ Failure shrink(Cluster& cluster, const Plan& plan, Failure failure,
                const ShrinkProgress& progress) {
   const bool isShrinkable =
       failure.rule != Rule::Determinism && failure.rule != Rule::Declaration;
-  if (failure.isAccident || !isShrinkable) return failure;
+  const bool isEmpty = failure.schedule.events.empty();
+  if (failure.isAccident || !isShrinkable || isEmpty) return failure;
   return Shrinker(cluster, plan, std::move(failure), progress).run();
 }
 

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "raftcheck/core/generators.hpp"
+#include "raftcheck/core/noise.hpp"
+#include "raftcheck/core/races.hpp"
 #include "raftcheck/core/script.hpp"
 
 namespace raftcheck::core {
@@ -20,12 +22,25 @@ class Situations : public Script {
   using Script::Script;
 
   void play() {
+    if (isBasicRun(world_)) return playSome(dice_.pick({1, 2, 2, 3}));
+    approachCompaction(*this);
+    if (dice_.chance(50)) addNoise(*this);
+    const bool startsWithRace = dice_.chance(world_.plan().tested.snapshots ? 75 : 55);
+    if (startsWithRace && !playRace(*this)) return;
+    playSome(startsWithRace ? dice_.pick({0, 1, 1, 2}) : dice_.pick({1, 2, 2, 3}));
+    allowCrashes(0);
+    if (dice_.chance(35) && !playRace(*this)) return;
+    if (dice_.chance(10)) restartAll(everyone());
+  }
+
+ private:
+  void playSome(int count) {
     struct Choice {
       int weight;
       void (Situations::*play)();
     };
     const bool isFive = world_.size() == 5;
-    const std::array<Choice, 9> choices = {{
+    const std::array<Choice, 8> choices = {{
         {isFive ? 30 : 18, &Situations::rivalCandidates},
         {14, &Situations::figure8},
         {isFive ? 18 : 0, &Situations::staleAcknowledgement},
@@ -33,13 +48,13 @@ class Situations : public Script {
         {6, &Situations::deposedLeader},
         {3, &Situations::competingRequests},
         {world_.schedule().hasCopies ? 16 : 0, &Situations::retries},
-        {world_.plan().tested.snapshots ? 14 : 0, &Situations::laggingFollower},
         {30, &Situations::randomTerms},
     }};
     int total = 0;
     for (const Choice& choice : choices) total += choice.weight;
-    for (int left = dice_.pick({1, 2, 2, 3}); left > 0; --left) {
-      if (std::ssize(world_.clients().calls()) > kMaxDirectedRequests) return;
+    const auto maxCalls = std::ssize(world_.clients().calls()) + kMaxDirectedRequests;
+    for (int left = count; left > 0; --left) {
+      if (std::ssize(world_.clients().calls()) > maxCalls) return;
       allowCrashes(dice_.chance(30) ? 4 : 0);
       const Choice* choice = choices.data();
       for (int at = dice_.below(total); at >= choice->weight; ++choice)
@@ -49,29 +64,8 @@ class Situations : public Script {
     }
   }
 
- private:
-  NodeSet others(NodeSet nodes) const { return everyone() & ~nodes; }
-  Request anyWrite() { return newWrite(anyKey()); }
-
   void sendWrites(int node, int count) {
     for (int i = 0; i < count; ++i) request(node, anyWrite());
-  }
-
-  // Elects a node, and lets all nodes learn of it and of a few writes.
-  bool establish(int node) {
-    if (!elect(node, everyone())) return false;
-    exchange(everyone());
-    for (int i = dice_.pick({0, 1, 1, 2}); i > 0; --i)
-      serve(node, anyWrite(), everyone());
-    return true;
-  }
-
-  // Elects a node without the help of `absent`, and looks for lost writes through it.
-  void takeOver(int node, NodeSet absent) {
-    const NodeSet voters = quorum(only(node), absent);
-    if (!elect(node, voters)) return;
-    if (dice_.chance(50)) serve(node, anyWrite(), voters);
-    readKeys(node, voters);
   }
 
   // Two candidates ask for votes in one term. The second one must lose, whatever the
@@ -280,30 +274,6 @@ class Situations : public Script {
     serve(node, {.key = key}, everyone());
   }
 
-  // Some nodes miss enough writes to need a snapshot, and later get old messages.
-  void laggingFollower() {
-    const int node = dice_.oneOf(everyone());
-    if (!establish(node)) return;
-    const NodeSet group = quorum(only(node));
-    const auto firstCall = static_cast<int>(world_.clients().calls().size());
-    loseReplies(dice_.pick({0, 30}));
-    for (int part = 0; part < 2; ++part) {
-      for (int i = dice_.pick({6, 12, 25}); i > 0; --i) serve(node, newRequest(), group);
-      timeout(node);
-      exchange(everyone(), dice_.pick({0, 4, 8, kMaxDeliveries}));
-      hold();
-    }
-    loseReplies(0);
-    const int lagging = dice_.oneOf(others(group));
-    const NodeSet rescuers = quorum(only(node) | only(lagging), group);
-    for (int i = dice_.between(1, 3); i > 0; --i) serve(node, anyWrite(), rescuers);
-    release(only(node), only(lagging), dice_.pick({20, 100}));
-    if (dice_.chance(50)) restartAll(dice_.chance(50) ? only(lagging) : everyone());
-    if (!elect(lagging, others(only(node)))) return;
-    for (int i = 0; i < 4; ++i) repeat(lagging, firstCall + dice_.below(12));
-    readKeys(lagging, others(only(node)));
-  }
-
   void randomTerms() {
     setDisorder(dice_.pick({0, 0, 15, 40}));
     loseReplies(dice_.pick({0, 0, 20}));
@@ -355,14 +325,20 @@ class Situations : public Script {
 
 }  // namespace
 
-void playSituations(World& world, std::uint64_t seed) {
-  Situations(world, seed).play();
+int playSituations(World& world, std::uint64_t seed) {
+  Situations situations(world, seed);
+  situations.play();
+  return situations.leader();
 }
 
 void readThroughEveryNode(World& world, std::uint64_t seed) {
   Script script(world, seed);
   const NodeSet everyone = script.everyone();
   const std::vector<int> order = script.dice().shuffled(everyone);
+  const bool retries = !isBasicRun(world) && world.schedule().hasCopies;
+  // A client may retry after a long time.
+  if (retries && script.dice().chance(10))
+    world.advance(world.now() + 60 * world.plan().pace);
   // A second try finds a node whose log was too short the first time.
   NodeSet visited = 0;
   for (std::size_t i = 0; i < 2 * order.size() - 1; ++i) {
@@ -371,6 +347,7 @@ void readThroughEveryNode(World& world, std::uint64_t seed) {
     const NodeSet former = visited == 0 ? 0 : only(script.leader());
     if (!script.elect(node, everyone & ~former)) continue;
     visited |= only(node);
+    if (retries) retryOldRequest(script, node);
     script.exchange(everyone);
     script.readKeys(node,
                     script.quorum(only(node) | only(order[(i + 1) % order.size()])));
@@ -378,8 +355,9 @@ void readThroughEveryNode(World& world, std::uint64_t seed) {
   if (!world.plan().tested.persistence || !script.dice().chance(15)) return;
   script.restartAll(everyone);
   for (const int node : order) {
-    if (script.elect(node, everyone))
-      return script.readKeys(node, script.quorum(only(node)));
+    if (!script.elect(node, everyone)) continue;
+    if (retries) retryOldRequest(script, node);
+    return script.readKeys(node, script.quorum(only(node)));
   }
 }
 

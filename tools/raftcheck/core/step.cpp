@@ -12,8 +12,8 @@ std::optional<Failure> Stepper::run(Node& process, int node, const std::string& 
                                     bool isInit, RecordedStep* recorded) {
   outputs_.clear();
   process.write(input);
-  bool isAccident = false;
-  std::string error = readOutputs(process, node, recorded, isAccident);
+  Failure failure;
+  std::string error = readOutputs(process, node, recorded, failure);
   if (error.empty()) error = checkInitOk(isInit);
   Leftovers leftovers = process.finishStep(recorded != nullptr || !error.empty());
   if (error.empty() && !leftovers.unread.empty()) {
@@ -24,24 +24,24 @@ std::optional<Failure> Stepper::run(Node& process, int node, const std::string& 
   if (error.empty()) return std::nullopt;
   // The rest of this step's output must not be read as part of the next run.
   process.start(/*mayReset=*/false);
-  return Failure{.rule = Rule::Protocol,
-                 .message = text(nodeName(node), " ", error),
-                 .isAccident = isAccident,
-                 .printed = std::move(leftovers.printed)};
+  failure.message = text(nodeName(node), " ", error);
+  failure.printed = std::move(leftovers.printed);
+  return failure;
 }
 
 std::string Stepper::readOutputs(Node& process, int node, RecordedStep* recorded,
-                                 bool& isAccident) {
+                                 Failure& failure) {
   std::size_t bytes = 0;
   while (outputs_.empty() || outputs_.back().kind != Output::Kind::Done) {
     if (outputs_.size() == kMaxStepLines || bytes > kMaxStepBytes) {
-      isAccident = true;
+      failure.isAccident = true;
       return text("wrote more than ", kMaxStepLines, " lines or ", kMaxStepBytes >> 20U,
                   " MiB in one step without `done`; look for an endless loop");
     }
     const Reading reading = process.read();
     if (!reading.accident.empty()) {
-      isAccident = !reading.isRepeatable;
+      failure.isAccident = !reading.isRepeatable;
+      if (reading.isRepeatable) failure.rule = Rule::Crash;
       return excerpt(reading.accident, 400);
     }
     bytes += reading.line.size();

@@ -31,7 +31,7 @@ class Stepper {
 
  private:
   std::string readOutputs(Node& process, int node, RecordedStep* recorded,
-                          bool& isAccident);
+                          Failure& failure);
   std::string checkInitOk(bool isInit);
 
   int nodes_;

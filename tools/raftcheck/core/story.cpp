@@ -7,6 +7,7 @@
 #include <span>
 
 #include "base/text.hpp"
+#include "raftcheck/core/abridge.hpp"
 #include "raftcheck/core/clients.hpp"
 #include "raftcheck/core/dice.hpp"
 #include "raftcheck/core/report.hpp"
@@ -40,18 +41,12 @@ std::string namesOf(NodeSet nodes) {
   return listed(names);
 }
 
-// Returns a body without its type and without the quotation marks of its keys.
-std::string fieldsOf(const RecordedMessage& message) {
-  std::string body = message.body;
-  const std::string type = text(R"("type":")", message.type, "\"");
-  for (const std::string& form : {type + ",", "," + type, type}) {
-    if (const std::size_t at = body.find(form); at != std::string::npos) {
-      body.erase(at, form.size());
-      break;
-    }
-  }
-  std::erase(body, '"');
-  return body == "{}" ? "" : " " + excerpt(body, 130);
+// A node that does not report `compacted` stops reporting when it compacts.
+bool showsSnapshot(const Recording& recording) {
+  return recording.plan.declared.snapshots &&
+         std::ranges::any_of(recording.steps, [](const RecordedStep& step) {
+           return step.state ? step.state->compacted > 0 : step.wake.has_value();
+         });
 }
 
 class Storyteller {
@@ -148,7 +143,7 @@ class Storyteller {
       const std::optional<State>& state = states_[static_cast<std::size_t>(node)];
       if (!state) continue;
       sentence += text(" n", node, " is ", roleName(state->role), " in term ",
-                       state->term, " with the log ", describeLog(state->log),
+                       state->term, " with the log ", describeLog(*state),
                        " and commit index ", state->commit, ".");
     }
     items_.push_back({std::move(sentence), end, StoryItem::Kind::Summary});
@@ -167,6 +162,9 @@ class Storyteller {
     std::vector<std::string> actions = describeChanges(step);
     describeSends(step, actions);
     if (!actions.empty()) out += text(" n", step.node, " ", listed(actions), ".");
+    const std::optional<Failure>& failure = recording_.failure;
+    if (failure && failure->rule == Rule::Crash && failure->step == next_)
+      return text(out, " Your code crashes in this step.");
     if (!step.crashes) return out;
     out += text(" Then n", step.node, " crashes");
     if (step.countedLines + 1 < step.output.size())
@@ -192,20 +190,18 @@ class Storyteller {
     if (input.id >= 0) {
       const auto& [item, sender] = sentIn_[input.id];
       return text(name, " receives ", deliveries_[input.id] > 0 ? "another copy of " : "",
-                  excerpt(input.type, 40), fieldsOf(input), " from ", sender,
+                  describeMessage(input.type, input.body), " from ", sender,
                   item > 0 && item < items_.size() ? text(", sent in event ", item) : "",
                   ".");
     }
     if (input.type == "tick") return text(name, "'s timer fires at ", step.time, " ms.");
     if (!step.isRestart) return name + " starts.";
     JsonDocument document;
-    std::string records = document.parse(input.body).empty()
-                              ? std::string(document.root()["records"].text())
-                              : "";
-    std::erase(records, '"');
+    const std::string records =
+        document.parse(input.body).empty() ? abridged(document.root()["records"]) : "";
     return text(name,
                 step.crashesBefore ? text(" crashes", describeLoss(step), ". It") : "",
-                " restarts with the records ", excerpt(records, 130), ".");
+                " restarts with the records ", records, ".");
   }
 
   std::vector<std::string> describeChanges(const RecordedStep& step) const {
@@ -217,8 +213,8 @@ class Storyteller {
       changes.push_back(text(step.isRestart ? "is " : "becomes ", roleName(now.role),
                              " in term ", now.term));
     }
-    if (now.log != before.log)
-      changes.push_back(text("now has the log ", describeLog(now.log)));
+    if (now.log != before.log || now.compacted != before.compacted)
+      changes.push_back(text("now has the log ", describeLog(now)));
     if (now.commit != before.commit && !step.isRestart) {
       changes.push_back(text("sets its commit index to ", now.commit));
     }
@@ -316,6 +312,15 @@ std::string adviceFor(const Recording& recording) {
     advice =
         "Store and sync the term, the vote and the log before you send a message that "
         "depends on them, and load them in `init`. " +
+        advice;
+  }
+  if (rule != Rule::BoundedStorage && rule != Rule::ElectionSafety &&
+      showsSnapshot(recording)) {
+    advice =
+        "A snapshot holds its last index and term, the keys, and each client's last "
+        "result; store it in the same sync as the shortened log. A late snapshot or "
+        "append "
+        "must not undo later entries, and a lost snapshot must be sent again. " +
         advice;
   }
   if (!recording.plan.hasReports && recording.schedule.nodes > 1) {

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "raftcheck/core/abridge.hpp"
 #include "raftcheck/core/dice.hpp"
 #include "raftcheck/core/node.hpp"
 #include "raftcheck/core/protocol.hpp"
@@ -27,6 +28,10 @@ constexpr std::size_t kMaxTracedIdleSteps = 200;
 
 std::string member(std::string_view name, std::string_view value) {
   return text(",\"", name, "\":", jsonString(value));
+}
+
+std::string bodyMember(std::string_view json) {
+  return member("body", core::withoutOpaqueFields(json).substr(0, kMaxTracedBodyBytes));
 }
 
 void appendElement(std::string& list, std::string_view element,
@@ -115,7 +120,7 @@ class TraceWriter {
     sent_.insert(id);
     add("send", message.from,
         text(member("to", message.to), member("id", id), member("text", message.type),
-             member("body", message.body.substr(0, kMaxTracedBodyBytes))));
+             bodyMember(message.body)));
   }
 
   void addInput(const RecordedStep& step) {
@@ -167,10 +172,9 @@ class TraceWriter {
       core::Output output;
       core::parseOutput(document_, step.output[i], step.node, recording_.schedule.nodes,
                         output);
-      if (output.kind == core::Output::Kind::Store) {
+      if (output.kind == core::Output::Kind::Store && !core::isOpaque(output.key)) {
         add("store", lane,
-            text(R"(,"key":")", output.key, "\"",
-                 member("body", output.json.substr(0, kMaxTracedBodyBytes))));
+            text(R"(,"key":")", output.key, "\"", bodyMember(output.json)));
       } else if (output.kind == core::Output::Kind::Sync) {
         add("sync", lane);
       } else if (output.kind == core::Output::Kind::Message) {
@@ -206,10 +210,16 @@ class TraceWriter {
       add("state", lane,
           text(member("state", core::roleName(now->role)), R"(,"term":)", now->term));
     }
-    if (now && (!old || old->log != now->log || old->commit != now->commit)) {
+    if (now && (!old || old->log != now->log || old->commit != now->commit ||
+                old->compacted != now->compacted)) {
       std::string terms;
       for (const std::int64_t term : now->log) appendElement(terms, text(term));
-      add("log", lane, text(R"(,"log":[)", terms, R"(],"commit":)", now->commit));
+      const std::string snapshot =
+          now->compacted == 0
+              ? ""
+              : text(R"(,"first":)", now->compacted + 1, R"(,"snapshot":true)");
+      add("log", lane,
+          text(R"(,"log":[)", terms, R"(],"commit":)", now->commit, snapshot));
     }
     if (shown.wake != step.wake) {
       add("timer", lane, text(R"(,"wake":)", step.wake ? text(*step.wake) : "null"));

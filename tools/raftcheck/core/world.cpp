@@ -138,6 +138,7 @@ bool World::deliver(Event& event, const CrashChooser& chooseCrash) {
   if (index < 0) return false;
   Message& sent = messages_[static_cast<std::size_t>(index)];
   sent.wasDelivered = true;
+  effects_.delivered = index;
   event.origin = sent.origin;
   event.ordinal = sent.ordinal;
   step(event,
@@ -314,6 +315,12 @@ void World::crash(int node) {
   self.unsynced.clear();
   reports_.interrupt(node);
   ++statistics_.crashes;
+}
+
+std::size_t World::durableBytes(int node) const {
+  std::size_t bytes = 0;
+  for (const auto& [key, value] : records(node)) bytes += key.size() + value.size();
+  return bytes;
 }
 
 void World::beginEnding(Ending ending, unsigned minority) {

@@ -40,7 +40,8 @@ struct Message {
 struct Effects {
   int firstMessage = 0;  ///< The event sent the messages from here to `endMessage`.
   int endMessage = 0;
-  int call = -1;  ///< The call whose request the event delivered.
+  int call = -1;       ///< The call whose request the event delivered.
+  int delivered = -1;  ///< The message that the event delivered.
   bool gaveResult = false;
   bool stored = false;
 
@@ -112,6 +113,8 @@ class World {
   bool hasUnsynced(int node) const { return !member(node).unsynced.empty(); }
   /// Returns the node's durable data.
   const Records& records(int node) const { return member(node).records; }
+  /// Returns the size of the keys and values of the node's durable data.
+  std::size_t durableBytes(int node) const;
 
  private:
   struct Member {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <cstdio>
+#include <cstdlib>
 #include <string>
 #include <utility>
 #include <vector>
@@ -86,8 +87,9 @@ Verdict test(const Arguments& arguments, const std::optional<Schedule>& saved,
     Outcome outcome = runSeeds(arguments, plan, *cluster, makeCluster, progress);
     verdict.statistics = outcome.statistics;
     if (!outcome.failure) return verdict;
-    failure = shrinkQuickly(*cluster, plan, *outcome.failure, progress);
+    failure = std::move(outcome.failure);
   }
+  failure = shrinkQuickly(*cluster, plan, *failure, progress);
   progress.show("Confirming the failure in fresh processes");
   verdict.failed = confirm(*cluster, plan, *failure);
   return verdict;
@@ -130,6 +132,8 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
   if (arguments.jobs == 0) arguments.jobs = processorCount();
   if (!makeCluster) {
     reserveDescriptors(arguments.jobs);
+    // Otherwise each Python process iterates over a set of strings in another order.
+    setenv("PYTHONHASHSEED", "0", /*overwrite=*/0);
     if (!guardian::start()) return refuse("cannot start a process; check `ulimit -u`");
     makeCluster = [&] {
       return newProcessCluster(arguments.operands, arguments.timeout);

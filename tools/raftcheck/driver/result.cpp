@@ -37,10 +37,6 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
   printLine("Passed" + what + ": " + countOf(total.runs, "run") + " with " +
             countOf(total.steps, "step") + ", " + countOf(total.crashes, "crash", "es") +
             " and " + countOf(total.requests, "request") + ".");
-  if (total.undecided > 0) {
-    printLine("The search for wrong results reached its limit in " +
-              countOf(total.undecided, "run") + "; that is not your node's fault.");
-  }
   for (const std::string& sentence : untested(verdict.plan)) printLine(sentence);
 }
 
@@ -56,6 +52,22 @@ void printProtocolError(const Failure& failure) {
   for (const std::string& line : lines) {
     printLine("  | " + shortened(line, kMaxPrintedLineBytes), stderr);
   }
+}
+
+// After a crash, the message and what the node printed go to standard error.
+void printStory(const Recording& recording) {
+  const Failure& failure = *recording.failure;
+  const std::string text = describeFailure(recording);
+  for (std::size_t start = 0, end; start < text.size(); start = end + 1) {
+    end = std::min(text.find('\n', start), text.size());
+    const std::string line = text.substr(start, end - start);
+    if (failure.rule == Rule::Crash && line == failure.message) {
+      printProtocolError(failure);
+    } else {
+      printLine(line);
+    }
+  }
+  printLine("");
 }
 
 void printNextSteps(const TestResult& result) {
@@ -154,20 +166,15 @@ int exitStatusOf(const Verdict& verdict) {
 void printResult(const Arguments& arguments, const TestResult& result) {
   const std::optional<Recording>& failed = result.verdict.failed;
   const bool isError = failed && isProtocolError(failed->failure->rule);
-  if (isError) printProtocolError(*failed->failure);
+  const bool hasCrashStory = isError && failed->failure->rule == Rule::Crash &&
+                             !failed->schedule.events.empty() && !arguments.isJson;
+  if (isError && !hasCrashStory) printProtocolError(*failed->failure);
   if (arguments.isJson) {
     printLine(jsonOf(result));
   } else if (!failed) {
     printPass(arguments, result.verdict);
   } else {
-    if (!isError) {
-      const std::string text = describeFailure(*failed);
-      for (std::size_t start = 0, end; start < text.size(); start = end + 1) {
-        end = std::min(text.find('\n', start), text.size());
-        printLine(text.substr(start, end - start));
-      }
-      printLine("");
-    }
+    if (!isError || hasCrashStory) printStory(*failed);
     printNextSteps(result);
   }
 }

@@ -95,6 +95,8 @@ for text in sys.stdin:
     else:
         misbehave()
         noise = {"nonce": random.random()} if ACCIDENT == "unseeded" else {}
+        if ACCIDENT == "hashes":
+            noise = {"nonce": hash(name)}
         send(envelope["src"], in_reply_to=received["msg_id"], **execute(received), **noise)
     send("tester", type="done")
 if ACCIDENT == "ignores-end":

@@ -188,10 +188,8 @@ class Node:
         return {"type": kind + "_ok"}
 
     def report(self) -> Json | None:
-        if self.base > 0:
-            return None
-        terms = [term for term, _ in self.log]
-        return {"role": self.role, "term": self.term, "log": terms, "commit": self.commit}
+        log = {"compacted": self.base, "log": [term for term, _ in self.log]}
+        return {"role": self.role, "term": self.term, "commit": self.commit, **log}
 
 
 if __name__ == "__main__":

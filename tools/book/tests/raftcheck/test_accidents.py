@@ -62,6 +62,19 @@ def test_an_exception_shows_the_nodes_last_output_and_is_shrunk(raftcheck):
     assert raftcheck.shell(result["failure"]["replay"]).stderr == done.stderr
 
 
+def test_a_crash_is_called_a_crash_and_its_story_is_told(raftcheck, tmp_path):
+    done = raftcheck.store("exception")
+    assert done.returncode == 2 and done.stdout.startswith("Your node crashed.")
+    assert "\n  1. c1 sends" in done.stdout and "Your code crashes in this step." in done.stdout
+    trace = json.loads((tmp_path / "raftcheck-out" / "trace.json").read_text())
+    assert (trace["title"], trace["failure"]["rule"]) == ("Your node crashed", "protocol")
+
+
+def test_pythons_hashes_are_the_same_in_every_process(raftcheck):
+    raftcheck.environment.pop("PYTHONHASHSEED", None)
+    assert raftcheck.store("hashes").returncode == 0
+
+
 def test_crlf_and_a_byte_order_mark_are_accepted(raftcheck):
     assert raftcheck.store("windows").returncode == 0
 

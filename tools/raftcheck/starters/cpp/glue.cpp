@@ -92,6 +92,7 @@ std::string Host::finishStep(const Handler& node) {
     state["term"] = report->term;
     state["log"] = report->log;
     state["commit"] = report->commit;
+    if (report->compacted > 0) state["compacted"] = report->compacted;
   }
   send("tester", std::move(done));
   return std::exchange(output_, {});

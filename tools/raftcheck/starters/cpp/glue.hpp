@@ -34,6 +34,7 @@ struct Report {
   int term = 0;
   std::vector<int> log;  ///< the term of each entry
   int commit = 0;        ///< the number of committed entries
+  int compacted = 0;     ///< the number of entries before `log` that a snapshot replaces
 };
 
 /// The functions that the glue calls.

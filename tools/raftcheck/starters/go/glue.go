@@ -38,6 +38,9 @@ type Report struct {
 	Term   int    `json:"term"`
 	Log    []int  `json:"log"`    // the term of each entry
 	Commit int    `json:"commit"` // the number of committed entries
+
+	// Compacted is the number of entries before Log that a snapshot replaces.
+	Compacted int `json:"compacted,omitempty"`
 }
 
 // Host is a node's network, clock, disk and source of random numbers.

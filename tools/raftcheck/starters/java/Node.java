@@ -35,6 +35,7 @@ public class Node {
 
   // Returns the state for raftcheck to check and draw. Once you have elections, return
   // Json.of("role", "follower", "term", 0, "log", theTermOfEachEntry, "commit", 0).
+  // Once you have snapshots, add "compacted": the number of entries before "log".
   Json report() {
     return null;
   }

@@ -34,6 +34,8 @@ class Node:
         """Returns the state for raftcheck to check and draw. Once you have elections, return:
 
         {"role": "follower", "term": 0, "log": [the term of each entry], "commit": 0}
+
+        Once you have snapshots, add "compacted": the number of entries before "log".
         """
         return None
 

@@ -104,6 +104,9 @@ function logChanges(before, after) {
     return index > before.commit && index <= after.commit;
   });
   return [
+    after.compacted && after.compacted !== before.compacted
+      ? _("now has a snapshot up to index {index}", { index: after.compacted })
+      : "",
     removed.length ? _("deletes {entries}", { entries: entryNames(removed) }) : "",
     added.length ? _("appends {entries}", { entries: entryNames(added) }) : "",
     committed.length ? _("commits {entries}", { entries: entryNames(committed) }) : "",

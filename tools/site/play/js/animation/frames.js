@@ -8,6 +8,7 @@ import { _ } from "../../../../drawing/language.js";
 import { caption, sentIn, shortened } from "./captions.js";
 import { replyAt } from "./requests.js";
 import { areConnected, recordsOf } from "./run.js";
+import { snapshotSlots } from "./view.js";
 
 const MOST_SLOTS = 12;
 const MOST_OUTCOMES = 5;
@@ -40,11 +41,12 @@ function evidence(node) {
 }
 
 function card(node, time, slots) {
-  const { name, term, first, commit } = node;
+  const { name, term, first, commit, compacted } = node;
   return {
     name,
     term,
     slots,
+    compacted,
     state: node.isDown ? "down" : node.state,
     timer: timerShare(node, time),
     log: node.log.map((entry, at) => ({ ...entry, isCommitted: first + at <= commit })),
@@ -103,7 +105,8 @@ export class Frames {
   /** `blamed` lists the nodes that are highlighted in the last step. */
   constructor(run, blamed = []) {
     Object.assign(this, { run, blamed });
-    const size = (node) => (node.state ? node.log.length : evidence(node).length);
+    const size = (node) =>
+      node.state ? node.log.length + snapshotSlots(node) : evidence(node).length;
     const largest = run.steps.reduce((most, { nodes }) => Math.max(most, ...nodes.map(size)), 1);
     this.slots = Math.min(MOST_SLOTS, largest);
   }
@@ -118,6 +121,7 @@ export class Frames {
       entry: entries.some(({ letter }) => letter),
       term: entries.some(({ letter }) => !letter),
       committed: entries.length,
+      snapshot: nodes.some(({ compacted }) => compacted),
       record: silent.some(({ durable }) => durable.size),
       unsynced: silent.some(({ unsynced }) => unsynced.size),
       waiting: hasPeers,

@@ -18,6 +18,7 @@ const fresh = ({ id, label = id, state = "" }) => ({
   isDown: state === "down",
   log: [], // {letter, term}, from index `first`
   first: 1,
+  compacted: 0, // the last index of the snapshot
   commit: 0,
   durable: new Map(), // key -> value
   unsynced: new Map(),
@@ -182,7 +183,7 @@ export class Run {
    * A report has only the terms of the entries. An entry gets its letter from the request in whose
    * step it was appended, and a copy gets it from the log of the node that sent the message.
    */
-  #logChanges({ log: terms = [], first = 1, commit = 0 }, node, { message }) {
+  #logChanges({ log: terms = [], first = 1, commit = 0, snapshot }, node, { message }) {
     const sender = message && this.nodeAt(message.origin, message.from);
     const log = terms.map((term, at) => {
       const index = first + at;
@@ -199,7 +200,7 @@ export class Run {
       }
       return same(sender) ?? { term, letter: this.#letters.get(key) };
     });
-    return { log, first, commit };
+    return { log, first, commit, compacted: snapshot ? first - 1 : 0 };
   }
 }
 

@@ -12,6 +12,7 @@
 //
 // An entry of `log` is {letter, term, isCommitted}. It may have an `index`, and a `value` that is
 // shown instead of the term. `timer` is the share of the node's timeout that is left.
+// A node with a snapshot has `compacted`, the snapshot's last index.
 // `disk` replaces `log` for a node that reports no state. Every text is escaped here.
 
 import { _, translated } from "../../../../drawing/language.js";
@@ -99,13 +100,21 @@ function heading({ name, state, term, isCut, tag = isCut ? _("cut off") : "" }) 
 <span class="cluster-role">${unbroken}</span>${tag && ` <span class="cluster-tag">${escape(tag)}</span>`}`;
 }
 
+const snapshot = (index) => chip("committed is-snapshot", `1–${index}`);
+
+/** The slots of a card that its snapshot takes. */
+export const snapshotSlots = ({ compacted }) => (compacted ? 2 : 0);
+
 /** The newest entries. Empty slots keep the card's height the same throughout a run. */
-function log({ log: entries, slots = 0 }) {
+function log(node) {
+  const { log: entries, compacted } = node;
+  const slots = node.slots ? node.slots - snapshotSlots(node) : 0;
   const omitted = slots && entries.length > slots ? entries.length - slots + 1 : 0;
   const indexOf = ({ index }) => (index === undefined ? "" : ` data-index="${Number(index)}"`);
   const items = entries.slice(omitted).map((each) => `<li${indexOf(each)}>${entry(each)}</li>`);
   if (omitted) items.unshift(`<li>${chip("more", `+${omitted}`)}</li>`);
   while (items.length < slots) items.push('<li class="is-empty" aria-hidden="true"></li>');
+  if (compacted) items.unshift(`<li>${snapshot(compacted)}</li>`);
   return items.join("");
 }
 
@@ -169,6 +178,7 @@ const MARKS = {
   storedValue: () => [chip("entries", "abc"), _("stored")],
   committedValue: () => [chip("committed", "abc"), _("committed")],
   emptyEntry: () => [chip("entries", "–"), _("a new leader's empty entry")],
+  snapshot: () => [snapshot(20), _("snapshot of these indexes")],
   record: () => ['<span class="cluster-key">key</span>', _("on disk")],
   unsynced: () => ['<span class="cluster-key is-unsynced">key</span>', _("not synced yet")],
   waiting: () => [chip("waiting", ""), _("in flight")],

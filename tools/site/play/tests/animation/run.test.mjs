@@ -127,6 +127,16 @@ test("a partition breaks the links between its sides, and marks the minority", (
   assert.deepEqual([link(0, 3), link(0, 1), link(1, 2)], ["", "broken", ""]);
 });
 
+test("a snapshot is drawn, and only the entries after it count as deleted", () => {
+  const follower = { kind: "state", lane: "n0", state: "follower", term: 1 };
+  const before = [timeout("n0"), follower, log("n0", [1, 1, 1, 1])];
+  const compacted = { ...log("n0", [1], 2), first: 3, snapshot: true };
+  const frames = framesOf(3, [...before, timeout("n0"), compacted]);
+  assert.match(lastFrame(frames).caption, /snapshot up to index 2.*deletes 1 entry/);
+  assert.match(picture(lastFrame(frames), { legend: [] }), /is-snapshot">1–2</);
+  assert.ok(frames.legend.includes("snapshot"));
+});
+
 test("a timer's bar shrinks with the clock", () => {
   const wound = { kind: "timer", lane: "n0", wake: 500, time: 100 };
   const frames = framesOf(3, [timeout("n0"), wound, { ...timeout("n1"), time: 400 }]);
