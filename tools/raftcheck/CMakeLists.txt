@@ -48,7 +48,8 @@ target_include_directories(raftcheck_core SYSTEM PRIVATE ${JSON_HPP})
 
 file(GLOB embedded CONFIGURE_DEPENDS RELATIVE ${PROJECT_SOURCE_DIR} driver/help.txt
      page/failure.html starters/README.md starters/cpp/*.?pp starters/cpp/Makefile
-     starters/go/*.go starters/go/go.mod starters/java/*.java starters/python/*.py)
+     starters/go/*.go starters/go/go.mod starters/java/*.java starters/python/*.py
+     golab/go.mod golab/*/*.go)
 add_custom_command(
   OUTPUT embedded.cpp
   COMMAND ${CMAKE_COMMAND} "-Dfiles=${embedded}" -Dout=${PROJECT_BINARY_DIR}/embedded.cpp

@@ -544,6 +544,12 @@ def _of_raftcheck() -> list[Check]:
             (*raftcheck.INPUTS, "book", "tools/book/cli/raftcheck.py"),
         ),
         _deep(
+            "raftcheck-go-lab",
+            "raftcheck runs a threaded Go Raft unchanged and deterministically",
+            raftcheck.go_lab,
+            raftcheck.INPUTS,
+        ),
+        _deep(
             "raftcheck-fuzz",
             "raftcheck's parsers of a node's output and of a saved schedule survive fuzzing",
             raftcheck.fuzz,

@@ -20,6 +20,7 @@ INPUTS = (
 )
 BUILD_DIR = BUILD / "test" / "raftcheck"
 STARTERS = python_tests.RAFTCHECK / "test_starters.py"
+GO_LAB = python_tests.RAFTCHECK / "test_go_lab.py"
 
 
 def check(_: Context) -> Outcome:
@@ -29,7 +30,8 @@ def check(_: Context) -> Outcome:
         built = _build("raftcheck")
     except Refusal as refusal:
         return broken(str(refusal))
-    whole = python_tests.raftcheck_tests("raftcheck", built, python_tests.RAFTCHECK, (STARTERS,))
+    others = (STARTERS, GO_LAB)
+    whole = python_tests.raftcheck_tests("raftcheck", built, python_tests.RAFTCHECK, others)
     return combined([unit, whole])
 
 
@@ -62,6 +64,19 @@ def starters(_: Context) -> Outcome:
         return python_tests.raftcheck_tests("raftcheck-starters", program.build(), STARTERS)
     except Refusal as refusal:
         return broken(str(refusal))
+
+
+def go_lab(_: Context) -> Outcome:
+    """Tests --go-lab with the Go on the PATH."""
+    try:
+        built = program.build()
+    except Refusal as refusal:
+        return broken(str(refusal))
+    with tempfile.TemporaryDirectory() as empty:
+        refused = process.run([built, "--go-lab", empty], timeout=600).output
+    if "first on the PATH" in refused:
+        return Outcome(skipped=refused.strip())
+    return python_tests.raftcheck_tests("raftcheck-go-lab", built, GO_LAB)
 
 
 def fuzz(context: Context) -> Outcome:

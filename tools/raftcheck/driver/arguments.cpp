@@ -64,6 +64,8 @@ class ArgumentParser {
       result_.out = value();
     } else if (option_ == "--replay") {
       result_.scheduleFile = value();
+    } else if (option_ == "--go-lab") {
+      result_.goLab = value();
     } else if (option_ == "--new") {
       result_.language = value();
     } else if (option_ != "--help" && option_ != "-h" && option_ != "--version") {
@@ -91,6 +93,8 @@ class ArgumentParser {
           result_.operands[0].empty()) {
         reject("--new takes only a language and a directory, as in --new python my-raft");
       }
+    } else if (seen_.contains("--go-lab") && !result_.operands.empty()) {
+      reject("--go-lab builds the node itself; omit " + shellWords(result_.operands));
     } else if (seen_.contains("--replay")) {
       result_.action = Action::Replay;
       for (std::string fixed : {"--runs", "--seed", "--until", "--nodes",

@@ -24,6 +24,7 @@ struct Arguments {
   std::string out = "raftcheck-out";
   std::string scheduleFile = {};
   std::string language = {};
+  std::string goLab = {};  ///< The directory of --go-lab.
   /// The words after the options: the node's command, or the starter's directory.
   std::vector<std::string> operands = {};
   std::string error = {};  ///< The first mistake in the command line, if there is one.

@@ -1,5 +1,5 @@
-// The files that are compiled into the program: the help, the failure page and the
-// starters. embed.cmake generates the definition.
+// The files that are compiled into the program: the help, the failure page, the
+// starters and golab/. embed.cmake generates the definition.
 #pragma once
 
 #include <map>

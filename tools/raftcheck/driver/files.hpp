@@ -31,6 +31,7 @@ struct FailureFiles {
   std::string page = {};
   std::string schedule = {};
   std::string trace = {};
+  std::string node = {};  ///< The program, if raftcheck has built it.
   /// For each node, one file for each of its starts, with the lines that it then read.
   std::vector<std::vector<std::string>> inputs = {};
   std::string error = {};  ///< Why a file could not be written.

@@ -15,6 +15,7 @@
 #include "raftcheck/driver/arguments.hpp"
 #include "raftcheck/driver/embedded.hpp"
 #include "raftcheck/driver/files.hpp"
+#include "raftcheck/driver/go_lab.hpp"
 #include "raftcheck/driver/guardian.hpp"
 #include "raftcheck/driver/parallel.hpp"
 #include "raftcheck/driver/process_node.hpp"
@@ -103,6 +104,7 @@ std::string replayCommand(const std::string& name, const Arguments& arguments) {
   if (arguments.timeout != defaults.timeout) {
     words.insert(words.end(), {"--timeout", std::to_string(arguments.timeout.count())});
   }
+  if (!arguments.goLab.empty()) words.insert(words.end(), {"--go-lab", arguments.goLab});
   if (!arguments.operands.empty()) words.emplace_back("--");
   words.insert(words.end(), arguments.operands.begin(), arguments.operands.end());
   return shellWords(words);
@@ -118,7 +120,11 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
     return refuse("this program contains its node; omit " +
                   shellWords(arguments.operands));
   }
-  if (!makeCluster && arguments.operands.empty()) {
+  const bool isGoLab = !arguments.goLab.empty();
+  if (makeCluster && isGoLab) {
+    return refuse("this program contains its node; omit --go-lab");
+  }
+  if (!makeCluster && !isGoLab && arguments.operands.empty()) {
     return refuse("name the command that starts your node, as in: " +
                   shellWords(ownCommand(name, true)) + " -- python3 node.py");
   }
@@ -130,12 +136,19 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
     if (!saved) return refuse(error + "; name the schedule.json of an earlier failure");
   }
   if (arguments.jobs == 0) arguments.jobs = processorCount();
+  std::string goLabNode;
   if (!makeCluster) {
     reserveDescriptors(arguments.jobs);
     // Otherwise each Python process iterates over a set of strings in another order.
     setenv("PYTHONHASHSEED", "0", /*overwrite=*/0);
+    if (isGoLab) {
+      goLabNode =
+          buildGoLab(arguments.goLab, saved ? saved->options : arguments.options, error);
+      if (!error.empty()) return refuse(error);
+    }
     if (!guardian::start()) return refuse("cannot start a process; check `ulimit -u`");
     makeCluster = [&] {
+      if (isGoLab) return newGoLabCluster(goLabNode, arguments.timeout);
       return newProcessCluster(arguments.operands, arguments.timeout);
     };
   }
@@ -145,6 +158,7 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
     result.replayCommand = replayCommand(name, arguments);
     result.files =
         writeFailure(arguments.out, *result.verdict.failed, result.replayCommand);
+    if (isGoLab && result.files.error.empty()) saveGoLabNode(goLabNode, result.files);
   }
   error = result.files.error;
   if (!error.empty()) result.files = {};

@@ -7,6 +7,7 @@
 
 #include "raftcheck/core/json.hpp"
 #include "raftcheck/core/report.hpp"
+#include "raftcheck/driver/go_lab.hpp"
 #include "raftcheck/driver/text.hpp"
 
 namespace raftcheck {
@@ -25,6 +26,10 @@ std::string countOf(std::uint64_t count, const std::string& noun,
   return withCommas(count) + " " + noun + (count == 1 ? "" : plural);
 }
 
+std::vector<std::string> untestedIn(const Arguments& arguments, const Plan& plan) {
+  return arguments.goLab.empty() ? untested(plan) : untestedInGoLab(plan);
+}
+
 void printPass(const Arguments& arguments, const Verdict& verdict) {
   if (arguments.action == Arguments::Action::Replay) {
     printLine(
@@ -37,7 +42,9 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
   printLine("Passed" + what + ": " + countOf(total.runs, "run") + " with " +
             countOf(total.steps, "step") + ", " + countOf(total.crashes, "crash", "es") +
             " and " + countOf(total.requests, "request") + ".");
-  for (const std::string& sentence : untested(verdict.plan)) printLine(sentence);
+  for (const std::string& sentence : untestedIn(arguments, verdict.plan)) {
+    printLine(sentence);
+  }
 }
 
 void printProtocolError(const Failure& failure) {
@@ -83,7 +90,9 @@ void printNextSteps(const TestResult& result) {
   printLine("Replay:  " + result.replayCommand);
   const auto node = static_cast<std::size_t>(failure.node < 0 ? 0 : failure.node);
   if (node < result.files.inputs.size() && !result.files.inputs[node].empty()) {
-    printLine("Debug:   run your node with " +
+    const std::string program =
+        result.files.node.empty() ? "your node" : shellWords({result.files.node});
+    printLine("Debug:   run " + program + " with " +
               shellWords({result.files.inputs[node].back()}) + " as its standard input;");
     printLine("         the other nodes' inputs are beside that file");
   }
@@ -138,7 +147,7 @@ std::string jsonOfFailure(const TestResult& result) {
   });
 }
 
-std::string jsonOf(const TestResult& result) {
+std::string jsonOf(const Arguments& arguments, const TestResult& result) {
   constexpr const char* kResults[] = {"pass", "violation", "error"};
   const Verdict& verdict = result.verdict;
   const std::optional<Milestone> until = verdict.plan.options.until;
@@ -151,7 +160,7 @@ std::string jsonOf(const TestResult& result) {
       {"requests", std::to_string(verdict.statistics.requests)},
       {"results", std::to_string(verdict.statistics.results)},
       {"undecided", std::to_string(verdict.statistics.undecided)},
-      {"untested", jsonList(untested(verdict.plan))},
+      {"untested", jsonList(untestedIn(arguments, verdict.plan))},
       {"failure", jsonOfFailure(result)},
   });
 }
@@ -170,7 +179,7 @@ void printResult(const Arguments& arguments, const TestResult& result) {
                              !failed->schedule.events.empty() && !arguments.isJson;
   if (isError && !hasCrashStory) printProtocolError(*failed->failure);
   if (arguments.isJson) {
-    printLine(jsonOf(result));
+    printLine(jsonOf(arguments, result));
   } else if (!failed) {
     printPass(arguments, result.verdict);
   } else {

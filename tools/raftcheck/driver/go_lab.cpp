@@ -1,0 +1,188 @@
+#include "raftcheck/driver/go_lab.hpp"
+
+#include <fcntl.h>
+#include <sys/wait.h>
+
+#include <algorithm>
+#include <csignal>
+#include <cstdlib>
+#include <deque>
+#include <filesystem>
+#include <fstream>
+#include <utility>
+
+#include "raftcheck/driver/embedded.hpp"
+#include "raftcheck/driver/process_node.hpp"
+#include "raftcheck/driver/progress.hpp"
+#include "raftcheck/driver/text.hpp"
+
+namespace raftcheck {
+namespace {
+
+namespace fs = std::filesystem;
+
+// golab/builder/runtime.go explains why other versions are refused.
+constexpr std::string_view kGoVersions[] = {"go1.23.", "go1.24.", "go1.25.", "go1.26."};
+constexpr const char* kGoRemedy =
+    "; put Go 1.23 to 1.26 first on the PATH (Debian 13: apt install golang-go; "
+    "Debian 12: add bookworm-backports to apt's sources, then apt install -t "
+    "bookworm-backports golang-go)";
+// The user's settings must not add threads to the node, or let Go rewrite go.mod.
+constexpr const char* kGoSettings =
+    "export CGO_ENABLED=0 GOFLAGS=-buildvcs=false GOWORK=off GO111MODULE=on "
+    "GOTMPDIR=\"$PWD\"";
+
+// One build in a temporary directory, which the destructor removes.
+class GoLabBuild {
+ public:
+  explicit GoLabBuild(fs::path folder) : folder_(std::move(folder)) {}
+  GoLabBuild(const GoLabBuild&) = delete;
+  GoLabBuild& operator=(const GoLabBuild&) = delete;
+  ~GoLabBuild() {
+    std::error_code ignored;
+    fs::remove_all(folder_, ignored);
+    if (isInterrupted_) std::raise(SIGINT);
+  }
+
+  // Returns what went wrong, or nothing.
+  std::string run(const fs::path& lab, std::string_view milestone) {
+    if (!shell("go version 2>&1")) {
+      return "--go-lab cannot run Go (" + firstLine_ + ")" + kGoRemedy;
+    }
+    if (std::ranges::none_of(kGoVersions, [&](std::string_view version) {
+          return firstLine_.find(version) != std::string::npos;
+        })) {
+      return "--go-lab does not support " + firstLine_ + kGoRemedy;
+    }
+    if (!unpack()) return "cannot write to " + folder_.string() + "; free some space";
+    ProgressLine progress;
+    progress.show("Building the node; the first build also compiles Go's library. ");
+    if (shell("cd golab && go build -ldflags=-w -o build ./builder && " +
+              shellWords({"./build", lab, std::string(milestone), program()}))) {
+      return "";
+    }
+    return firstLine_.empty() ? "Go cannot build the node; fix the errors above"
+                              : firstLine_;
+  }
+
+  fs::path program() const { return folder_ / "node"; }
+
+ private:
+  bool unpack() const {
+    for (const auto& [name, text] : embeddedFiles()) {
+      if (!name.starts_with("golab/")) continue;
+      std::error_code ignored;  // the stream reports the same problem
+      fs::create_directories((folder_ / name).parent_path(), ignored);
+      if (!(std::ofstream(folder_ / name) << text << std::flush)) return false;
+    }
+    return true;
+  }
+
+  // During std::system, Ctrl-C ends only the command, so the destructor still runs.
+  bool shell(const std::string& command) {
+    const std::string script = shellWords({"cd", folder_}) + " && " + kGoSettings +
+                               " && exec > output && " + command;
+    const int status = std::system(script.c_str());
+    isInterrupted_ = WIFSIGNALED(status) && WTERMSIG(status) == SIGINT;
+    firstLine_.clear();
+    std::getline(std::ifstream(folder_ / "output"), firstLine_);
+    return status == 0;
+  }
+
+  const fs::path folder_;
+  std::string firstLine_;  // of the last command's standard output
+  bool isInterrupted_ = false;
+};
+
+// Turns the line with which golab/node reports a panic or a deadlock into an accident.
+class GoLabNode : public Node {
+ public:
+  explicit GoLabNode(Node& process) : process_(process) {}
+
+  void start(bool mayReset) override { process_.start(mayReset); }
+  void write(std::string_view line) override { process_.write(line); }
+  Leftovers finishStep(bool isRecorded) override {
+    return process_.finishStep(isRecorded);
+  }
+
+  Reading read() override {
+    Reading reading = process_.read();
+    const bool isRepeatable = reading.line.starts_with("fail ");
+    if (!isRepeatable && !reading.line.starts_with("abandon ")) return reading;
+    return {.accident = reading.line.substr(reading.line.find(' ') + 1),
+            .isRepeatable = isRepeatable};
+  }
+
+ private:
+  Node& process_;
+};
+
+class GoLabCluster : public Cluster {
+ public:
+  explicit GoLabCluster(std::unique_ptr<Cluster> processes)
+      : processes_(std::move(processes)) {
+    for (int index = 0; index < kMaxNodes; ++index) {
+      nodes_.emplace_back(processes_->node(index));
+    }
+  }
+
+  Node& node(int index) override { return nodes_.at(static_cast<std::size_t>(index)); }
+
+ private:
+  std::unique_ptr<Cluster> processes_;
+  std::deque<GoLabNode> nodes_;
+};
+
+}  // namespace
+
+std::string buildGoLab(const std::string& directory, const Options& options,
+                       std::string& error) {
+  std::error_code ignored;
+  std::string folder =
+      fs::absolute(fs::temp_directory_path(ignored) / "raftcheck-XXXXXX", ignored);
+  if (options.until == Milestone::Store || options.until == Milestone::ExactlyOnce) {
+    error = "the lab's Raft has no milestone " + std::string(nameOf(*options.until)) +
+            "; choose elections, replication, commit, persistence or snapshots";
+  } else if (!fs::is_directory(directory, ignored)) {
+    error = directory + " is not a directory; name the lab's directory";
+  } else if (mkdtemp(folder.data()) == nullptr) {
+    error = "cannot create " + folder + "; set TMPDIR to a writable directory";
+  }
+  if (!error.empty()) return "";
+  GoLabBuild build(folder);
+  error = build.run(fs::canonical(directory, ignored),
+                    options.until ? nameOf(*options.until) : "");
+  if (!error.empty()) return "";
+  // Only this descriptor keeps the program, so no file remains however the test ends.
+  return "/proc/self/fd/" + std::to_string(open(build.program().c_str(), O_RDONLY));
+}
+
+std::unique_ptr<Cluster> newGoLabCluster(const std::string& program,
+                                         std::chrono::seconds timeout) {
+  return std::make_unique<GoLabCluster>(newProcessCluster({program}, timeout));
+}
+
+std::vector<std::string> untestedInGoLab(Plan plan) {
+  const bool lacksSnapshots =
+      plan.reaches(Milestone::Snapshots) && !std::exchange(plan.tested.snapshots, true);
+  plan.tested.exactlyOnce = true;  // it is not the job of the lab's Raft
+  std::vector<std::string> sentences = untested(plan);
+  if (lacksSnapshots) {
+    sentences.emplace_back(
+        "Long logs were not tested; they need Snapshot and ApplyMsg as in the labs since "
+        "2021.");
+  }
+  sentences.emplace_back(
+      "Races between locks are never tested; also run the lab's tests with -race.");
+  return sentences;
+}
+
+void saveGoLabNode(const std::string& program, FailureFiles& files) {
+  files.node = fs::path(files.page).replace_filename("go-lab-node");
+  std::error_code error;
+  fs::remove(files.node, error);  // a debugger may still be running the previous node
+  fs::copy_file(program, files.node, error);
+  if (error) files.error = "cannot write " + files.node + ": " + error.message();
+}
+
+}  // namespace raftcheck

@@ -1,0 +1,3 @@
+module threaded
+
+go 1.22
