@@ -194,7 +194,10 @@ class Sheet {
       const [x, y] = [this.x(from), this.edges[Math.min(...rows) - 1].top - 4];
       const area = { x, y, width: this.x(to) - x, height: this.y - y, class: "f-shade" };
       const edge = (at) => vertical(this.x(at), y, this.y, `f-dashed ${LINES[look] ?? ""}`);
-      this.layers.guides.push(edge(from), from < to ? [el("rect", "", area), edge(to)] : "");
+      const lines = [...new Set([from, to])].map(edge);
+      this.layers.guides.push(from < to ? el("rect", "", area) : "", lines);
+      // A fainter copy crosses the bars, and leaves their texts legible.
+      this.layers.arrows.push(el("g", lines.join(""), { "stroke-opacity": 0.4 }));
     }
     this.y += 1;
     this.drawTexts(guides, false);
