@@ -51,7 +51,8 @@ Server::Server(Options options, Application& application)
       readers_(csp::Channel<AddRead>::make(kReaders, "readers")),
       ended_(csp::Channel<Error>::make(1, "ended")) {
 #if STAGE >= JOIN_ETCD
-  if (!options_.limits.isEtcdMember) return;
+  const bool isWitness = !options_.limits.makesSnapshots;
+  if (!options_.limits.isEtcdMember && !isWitness) return;
   state_.askEtcds = [this](EtcdFix fix) {
     if (fix == EtcdFix::LearnerUpdate) return versionMonitor_.askEtcds(fix);
     return versionMonitor_.etcdRules().ask(fix, state_.applyingIndex);

@@ -71,7 +71,7 @@ LeadershipTransfer::Hooks Server::transferHooks() {
           [this](const csp::Context& ctx, raftpb::Message m) {
 #if STAGE >= JOIN_ETCD
             EtcdRules& rules = versionMonitor_.etcdRules();
-            if (options_.limits.isEtcdMember && !m.entries.empty()) {
+            if (state_.askEtcds && !m.entries.empty()) {
               if (!rules.prepareFor(m) || !rules.holdBack(m, applied())) return Error();
             }
 #endif

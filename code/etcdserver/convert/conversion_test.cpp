@@ -214,6 +214,14 @@ TEST_F(Conversion, UpdatedLearnerIsUndecidedBecauseEtcdsReleaseIsUnknown) {
   EXPECT_THAT(cluster.undecidedLearners(), ElementsAre(3));
 }
 
+TEST_F(Conversion, UpdatedLearnerIsDecidedIfEtcdsDatabaseStillListsALearner) {
+  history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
+  const raft::Index last = history.change(ConfChangeType::ConfChangeUpdateNode, 3);
+  stopEtcd(0, last, last);
+  ASSERT_EQ(fromEtcd(), "");
+  EXPECT_THAT(result.storeV2, testing::Not(HasSubstr("undecidedLearners")));
+}
+
 TEST_F(Conversion, PromotionOfAnUpdatedLearnerMustBeInASnapshot) {
   history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
   history.change(ConfChangeType::ConfChangeUpdateNode, 3);

@@ -175,7 +175,9 @@ class Replayer {
     }
     cluster_.apply(change);
     if (cluster_.omitsLearnerFlag(change)) {
-      cluster_.setUndecided(change.changes.front().nodeId, true);
+      const raft::NodeId id = change.changes.front().nodeId;
+      const bool isApplied = index <= source_.consistentIndex;
+      cluster_.setUndecided(id, !isApplied || !source_.learnerIds.contains(id));
     }
     return true;
   }

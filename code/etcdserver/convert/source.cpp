@@ -40,6 +40,7 @@ Error openDatabase(const NamedDirectory& snap, const std::string& name, Source& 
   source.databasePath = text(snap.path, "/", name);
   source.consistentIndex = 0;
   source.addedIds.clear();
+  source.learnerIds.clear();
   source.isDowngrading = false;
   Result<fs::FilePtr> file = snap.files.open(name);
   if (!file) return file.error();
@@ -47,7 +48,9 @@ Error openDatabase(const NamedDirectory& snap, const std::string& name, Source& 
   const auto take = [&](std::string_view bucket, std::string_view key,
                         std::string_view value) -> Error {
     if (bucket == "members" || bucket == "members_removed") {
-      source.addedIds.insert(wal::readHex(key).value_or(raft::kNone));
+      const raft::NodeId id = wal::readHex(key).value_or(raft::kNone);
+      source.addedIds.insert(id);
+      if (value.find(R"("isLearner":true)") != value.npos) source.learnerIds.insert(id);
     }
     if (bucket == "cluster" && key == "downgrade") {
       source.isDowngrading = value.find(R"("enabled":true)") != std::string_view::npos;

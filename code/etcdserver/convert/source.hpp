@@ -64,6 +64,8 @@ struct Source {
   raft::Index consistentIndex = 0;
   /// The IDs of all current and removed members in etcd's database.
   std::set<raft::NodeId> addedIds = {};
+  /// The IDs of the members that etcd's database lists as learners.
+  std::set<raft::NodeId> learnerIds = {};
   bool isDowngrading = false;  ///< etcd's database says that a downgrade is running.
 
   bool hasTornTail = false;  ///< The log ends with an incomplete write, which is ignored.

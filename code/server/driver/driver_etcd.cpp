@@ -36,7 +36,7 @@ void Driver::enqueueSnapshot(const Applier::OnCapture& onCapture) {
 void Driver::snapshotIfNeeded() {
   const bool isBusy = isCapturing_ || awaitsSnapshot_ || member_.isSavingSnapshot();
   if (isBusy || hasSavedSinceReady_ || member_.applied() <= newestSnapshot_.index) return;
-  if (!state_.needsSnapshot.exchange(false)) return;
+  if (!limits_.makesSnapshots || !state_.needsSnapshot.exchange(false)) return;
   mustCompact_ = true;
   requestSnapshot(applier_.progress().size);
 }

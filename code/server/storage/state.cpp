@@ -114,8 +114,7 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
 // decides nothing: it only holds until the release is known.
 void State::followLearnerUpdate(raft::NodeId id) {
   cluster_.setUndecided(id, !knowsEtcds());
-  if (!askEtcds(EtcdFix::LearnerUpdate).value_or(false)) return;
-  cluster_.clearLearnerFlag(id);
+  if (askEtcds(EtcdFix::LearnerUpdate).value_or(false)) cluster_.clearLearnerFlag(id);
   needsSnapshot = true;
 }
 

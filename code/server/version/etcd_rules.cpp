@@ -83,8 +83,9 @@ bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
   const auto mustWait = [&](const raftpb::Entry& entry) {
     if (!raft::confchange::isReadable(entry)) return false;
     const auto change = raft::confchange::changeIn(entry);
-    if (!change || (isAppend && entry.index <= applied) || areKnown()) return false;
+    if (!change || (isAppend && entry.index <= applied)) return false;
     const auto undecided = cluster_.undecidedLearners();
+    if (undecided.empty() ? areKnown() : !etcds().empty()) return false;
     for (const auto& [type, id] : change->changes) {
       if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
       if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;
@@ -140,6 +141,10 @@ std::vector<Release> EtcdRules::etcds(std::optional<raft::Index> index) const {
   for (const MemberInfo& peer : currentAndPastPeers()) {
     const auto found = stored.find(peer.id);
     if (found != stored.end() && !isNoEtcd(peer.id)) known.push_back(found->second);
+  }
+  // The etcd that updated an undecided learner may have been removed since.
+  if (known.empty() && !index && !cluster_.undecidedLearners().empty()) {
+    for (const auto& [id, release] : stored) known.push_back(release);
   }
   const csp::MutexLock lock(lock_);
   for (const auto& [id, removal] : removedAt_) {

@@ -173,6 +173,17 @@ TEST_F(BesideAnEtcd, ALearnerStaysUndecidedIfTheEtcdLeavesWithoutReporting) {
   commit(3, update(3));
   EXPECT_EQ(propose(ConfChangeType::ConfChangeAddNode, 4),
             ChangeRejection::UndecidedLearner);
+  storeAtPeer(21);
+  commit(3, promotion());
+  EXPECT_EQ(voters(), (Ids{1, 3}));
+}
+
+TEST_F(BesideAnEtcd, AWitnessGetsTheSameVotersAsAnOlderEtcd) {
+  options_.limits.isEtcdMember = false;
+  options_.limits.makesSnapshots = false;
+  peer(2).reportVersion("3.5.21");
+  start();
+  EXPECT_EQ(votersAfterUpdateAndPromotion(2), (Ids{1, 2, 3}));
 }
 
 TEST_F(BesideAnEtcd, AnUndecidedLearnerIsDecidedWithoutAnotherEntry) {
@@ -300,6 +311,7 @@ TEST_F(RulesOfANewMember, DropAForwardedSecondLearnerBesideAnUndecidedOne) {
   m.type = MessageType::MsgProp;
   EXPECT_TRUE(rules_.holdBack(m, 0));
   cluster_.setUndecided(4, true);
+  peers_.clear();  // the etcd has left
   EXPECT_FALSE(rules_.holdBack(m, 0));
 }
 
