@@ -113,8 +113,9 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
 // member that listed a learner would end up with other voters. The default therefore
 // decides nothing: it only holds until the release is known.
 void State::followLearnerUpdate(raft::NodeId id) {
-  cluster_.setUndecided(id, !knowsEtcds());
+  const bool isKnown = knowsEtcds();
   if (askEtcds(EtcdFix::LearnerUpdate).value_or(false)) cluster_.clearLearnerFlag(id);
+  cluster_.setUndecided(id, !isKnown);  // last, because askEtcds consults this flag
   needsSnapshot = true;
 }
 
