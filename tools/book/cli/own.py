@@ -169,7 +169,7 @@ def own_mark(
         "--submissions",
         metavar="DIR",
         show_default=False,
-        help="Grade a class. DIR contains one folder or .zip file per student.",
+        help="Grade a class. DIR contains one folder, zip or tar file per student.",
     ),
     out: Optional[Path] = typer.Option(
         None,

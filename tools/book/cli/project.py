@@ -42,7 +42,7 @@ def project_mark(
         ..., metavar="MILESTONE", show_default=False, help="Milestone to grade, such as commit."
     ),
     place: Path = typer.Argument(
-        ..., metavar="DIR", show_default=False, help="Your Raft's folder, or a .zip of it."
+        ..., metavar="DIR", show_default=False, help="Your Raft's folder, or an archive of it."
     ),
     seeds: str = typer.Option(
         "",

@@ -87,7 +87,7 @@ def grade(
         "--submissions",
         metavar="DIR",
         show_default=False,
-        help="Grade a class. DIR contains one folder or .zip file per student.",
+        help="Grade a class. DIR contains one folder, zip or tar file per student.",
     ),
     course: Optional[Path] = typer.Option(
         None,

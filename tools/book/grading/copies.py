@@ -1,8 +1,9 @@
-"""Finds every copy of a student's work, in all uploads and in the zip files inside them."""
+"""Finds every copy of a student's work, in all uploads and in the archives inside them."""
 
 from __future__ import annotations
 
 import re
+import shutil
 import tempfile
 from collections.abc import Iterator
 from contextlib import contextmanager
@@ -14,7 +15,7 @@ from book.common.refusal import Refusal
 from book.exercises import migration, model, workspace
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
-from book.grading import submissions
+from book.grading import archives, submissions
 from book.grading.handed_in import GIVEN, MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Concern
@@ -22,9 +23,9 @@ from book.grading.submissions import Submission
 from book.teaching import milestones
 
 GENERATED = ("build", "pages", "node_modules", GIVEN)  # folders that hold no student's work
-OTHER_ARCHIVES = (".rar", ".7z", ".tar", ".tgz", ".gz", ".bz2", ".xz", ".zst", ".zipx")
+OTHER_ARCHIVES = (".rar", ".7z", ".gz", ".bz2", ".xz", ".zst", ".zipx")
 DOCUMENTS = ("", ".txt", ".md", ".rtf", ".doc", ".docx", ".odt", ".pdf")
-MAX_ZIPS = 10  # the number of zip files that are unpacked for one student
+MAX_ARCHIVES = 10  # the number of archives that are unpacked for one student
 MAX_DEPTH = 12  # levels of folders that are searched in an upload
 UNPACK = "unpack or remove it, or ask the student for a .zip file"
 KEEP_ONE = "remove the copies that should not count"
@@ -45,33 +46,45 @@ class Work:
     scratch: Path
     folders: list[tuple[str, Path]] = field(default_factory=list)
     files: list[tuple[str, Path]] = field(default_factory=list)
-    broken: list[str] = field(default_factory=list)  # why a zip file could not be unpacked
-    zips: int = 0
+    broken: list[str] = field(default_factory=list)  # why an archive could not be unpacked
+    unpacked: int = 0
 
     def add(self, label: str, upload: Path) -> None:
-        if submissions.is_zip(upload):
+        if archives.is_archive(upload):
             self._unpack(label, upload)
         elif upload.is_dir():
             self._walk(label, upload)
         elif upload.is_file():
-            self.files.append((label, upload))
+            self.files.append((label or upload.name, upload))
+
+    def add_renamed(self, uploads: list[Path]) -> None:
+        """Adds a platform's loose files as one folder, under the names that the student gave."""
+        folder = self.scratch / "renamed"
+        folder.mkdir()
+        for upload in uploads:
+            target = folder / submissions.original_name(upload)
+            if target.exists():  # a second version, which the review must see
+                target = folder / upload.name / target.name
+                target.parent.mkdir()
+            shutil.copyfile(upload, target, follow_symlinks=False)
+        self._walk("", folder)
 
     def _unpack(self, label: str, archive: Path) -> None:
-        self.zips += 1
-        root = self.scratch / str(self.zips)
+        self.unpacked += 1
+        root = self.scratch / str(self.unpacked)
         try:
-            if self.zips > MAX_ZIPS:
+            if self.unpacked > MAX_ARCHIVES:
                 raise InvalidSubmission(
-                    f"{label} was not unpacked", f"submit at most {MAX_ZIPS} zip files"
+                    f"{label} was not unpacked", f"submit at most {MAX_ARCHIVES} archives"
                 )
-            submissions.unpack(archive, root)
+            archives.unpack(archive, root)
         except InvalidSubmission as error:
             self.broken.append(str(error))
         else:
             self.add(label, root)
 
     def _walk(self, label: str, root: Path) -> None:
-        level, archives = [(label, root)], []
+        level, nested = [(label, root)], []
         for _ in range(MAX_DEPTH):
             self.folders += level
             inside = [
@@ -81,16 +94,20 @@ class Work:
                 if not is_junk_file(path.name) and not path.is_symlink()
             ]
             level = [(n, p) for n, p in inside if p.is_dir() and p.name not in GENERATED]
+            level = [(name, path) for name, path in level if not is_tool_output(path)]
             files = [(name, path) for name, path in inside if path.is_file()]
             self.files += files
-            archives += [(name, path) for name, path in files if submissions.is_zip(path)]
-        for name, path in archives:
+            nested += [(name, path) for name, path in files if archives.is_archive(path)]
+        for name, path in nested:
             self._unpack(name, path)
 
     def unopened_archives(self) -> list[str]:
         """A sentence for each archive whose contents are unknown."""
-        others = (label for label, path in self.files if path.suffix.lower() in OTHER_ARCHIVES)
-        return self.broken + [f"{label} is not a .zip file, so it was not read" for label in others]
+        return self.broken + [
+            f"{label} is not a zip or tar file, so it was not read"
+            for label, path in self.files
+            if path.suffix.lower() in OTHER_ARCHIVES and not archives.is_archive(path)
+        ]
 
     def ids(self, exercises: list[Exercise]) -> set[str]:
         return {exercise.id for exercise in exercises if self._locations(exercise)}
@@ -147,12 +164,28 @@ class Work:
         return ""
 
 
+def is_environment(folder: Path) -> bool:
+    """Whether the folder is a virtual environment of Python, and has none of the student's code."""
+    is_marked = (folder / "pyvenv.cfg").is_file() or (folder / "conda-meta").is_dir()
+    return is_marked and not any(folder.glob("*.py"))
+
+
+def is_tool_output(folder: Path) -> bool:
+    """Whether pip or CMake has filled the folder, whose name the student may have chosen."""
+    is_build = (folder / "CMakeCache.txt").is_file() and not (folder / "CMakeLists.txt").is_file()
+    return is_build or is_environment(folder) or folder.name in ("site-packages", "CMakeFiles")
+
+
 @contextmanager
 def opened(submission: Submission) -> Iterator[Work]:
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         work = Work(Path(scratch))
+        renamed = [upload for upload in submission.uploads if submissions.original_name(upload)]
         for upload in submission.uploads:
-            work.add(upload.name if submission.more else "", upload)
+            if upload not in renamed:
+                work.add(upload.name if submission.more else "", upload)
+        if renamed:
+            work.add_renamed(renamed)
         yield work
 
 

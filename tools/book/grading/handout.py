@@ -12,6 +12,7 @@ import json
 import platform
 import re
 import tempfile
+import textwrap
 from collections.abc import Callable, Iterator, Sequence
 from pathlib import Path
 
@@ -22,7 +23,7 @@ from book.cpp import cmake
 from book.exercises import assistants, grades, solutions, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
-from book.grading import kit, lateness, variant, workflow
+from book.grading import kit, lateness, node_toolchains, variant, workflow
 from book.grading.at_home import PORTABLE_COMPILER
 from book.grading.course import Course, Item
 from book.setup import install
@@ -109,7 +110,11 @@ def _brief(item: Item) -> str:
     """Returns the brief of a step or a milestone. Both come without files, because they need the
     book's raftcheck, and a step's starter would contain the answer to the previous step."""
     if item.milestone:
-        return item.milestone.handout()
+        versions = (
+            f"When this handout was written, the grader had {node_toolchains.versions()}. "
+            "Ask your teacher before you use a newer version or another language."
+        )
+        return f"{item.milestone.handout()}\n{textwrap.fill(versions, 80)}\n"
     exercise = item.exercise
     return (
         f"{exercise.id}: {exercise.title}\n\n"

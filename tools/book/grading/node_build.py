@@ -10,6 +10,7 @@ import re
 import shlex
 import shutil
 import tempfile
+import time
 from collections.abc import Iterator
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, replace
@@ -18,9 +19,10 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.grading import prepared
+from book.grading import node_recipes, node_toolchains, prepared
 from book.grading.attempt import SANDBOX_DIR
-from book.grading.node_sources import BUILD, CPP, RUN, Project
+from book.grading.node_recipes import JVM, BuildError, Start
+from book.grading.node_sources import CARGO, CMAKE, LIBRARIES, RUN, Project
 from book.grading.sandbox import Limits, Mount, Sandbox
 from weave.digests import digest
 from weave.locks import exclusive
@@ -30,22 +32,16 @@ BUILD_SECONDS = 300
 BUILD_LIMITS = Limits(processes=256, seconds=BUILD_SECONDS)
 NODE_LIMITS = Limits(processes=256, memory=2_000_000_000, file=16_000_000, seconds=300)
 START = "start"  # the script's name
-PROGRAM = "raft"  # the program that a Makefile must build
-OUTPUT = "node.out"  # the compiler's output for a project without a Makefile or scripts
 CACHE = Path("/cache")
-# By default, a JVM reserves more address space than the limit allows.
-JVM = (
-    *("-Xmx256m", "-XX:CompressedClassSpaceSize=64m", "-XX:ReservedCodeCacheSize=32m"),
-    *("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"),
-)
-JAVA_MAIN = re.compile(rb"\bstatic\s+(?:public\s+)?void\s+main\s*\(")
-JAVA_PACKAGE = re.compile(rb"^\s*package\s+([^\s;]+)\s*;", re.MULTILINE)
+NO_FOLDER = re.compile("No such file or directory|Directory nonexistent|can't cd")
 GO_IMPORTS = ("bufio", "encoding/json", "fmt", "log", "math/rand", "os", "sort", "strings")
 CPP_SAMPLE = b"#if __has_include(<nlohmann/json.hpp>)\nint main() {}\n#endif\n"
 # The smallest program of each kind. If a sample fails, the grading machine is at fault.
 SAMPLES = {
     "cpp": {"node.cpp": CPP_SAMPLE},
     "make": {"raft.cpp": CPP_SAMPLE, "Makefile": b"raft: raft.cpp\n"},
+    "cmake": {"a.cpp": CPP_SAMPLE, CMAKE: b"project(a CXX)\nadd_executable(a a.cpp)\n"},
+    "cargo": {"src/main.rs": b"fn main() {}\n", CARGO: b'[package]\nname="a"\nversion="1.0.0"\n'},
     "python": {"node.py": b"import json\n"},
     "java": {"Node.java": b"class Node { public static void main(String[] words) {} }\n"},
     "go": {
@@ -59,54 +55,10 @@ SAMPLES = {
 @dataclass(frozen=True)
 class Built:
     """The result of a build. `concern` says why the teacher should review the project if it fails
-    to build or to pass."""
+    a test."""
 
     done: process.Done
     concern: str = ""
-
-
-@dataclass(frozen=True)
-class Toolchains:
-    """The mounts and environment variables with which Go and Java find their files in a sandbox,
-    which has no /proc."""
-
-    mounts: tuple[Mount, ...]
-    settings: tuple[str, ...]
-
-
-@cache
-def toolchains() -> Toolchains:
-    toolchain_dirs, settings = (
-        [],
-        ["PYTHONHASHSEED=0", "PYTHONDONTWRITEBYTECODE=1", "MALLOC_ARENA_MAX=2"],
-    )
-    if (go := process.run(["go", "env", "GOROOT"], cwd="/", errors_too=False)).ok:
-        toolchain_dirs.append(Path(go.output.strip()).resolve())
-        settings += [
-            f"GOROOT={toolchain_dirs[-1]}",
-            "GOPROXY=off",
-            "GOTOOLCHAIN=local",
-            "GOMAXPROCS=2",
-        ]
-        settings += ["GOFLAGS=-buildvcs=false", "CGO_ENABLED=0"]
-    if javac := shutil.which("javac"):
-        toolchain_dirs.append(Path(javac).resolve().parents[1])
-        settings += [f"JAVA_HOME={toolchain_dirs[-1]}", f"LD_LIBRARY_PATH={toolchain_dirs[-1]}/lib"]
-    path = ":".join(
-        [
-            *(f"{toolchain_dir}/bin" for toolchain_dir in toolchain_dirs),
-            "/usr/bin",
-            "/usr/local/bin",
-            "/bin",
-        ]
-    )
-    needed = [
-        toolchain_dir
-        for toolchain_dir in toolchain_dirs
-        if not toolchain_dir.is_relative_to("/usr")
-    ]
-    needed += sorted(Path("/etc").glob("java-*"))  # Debian's JDK links to these folders
-    return Toolchains(tuple(Mount(each, each) for each in needed), (*settings, f"PATH={path}"))
 
 
 @contextmanager
@@ -156,7 +108,7 @@ def _unusable(kind: str, problem: str) -> Refusal:
 def _go_cache(box: Sandbox) -> Path:
     """Go's compiled standard library. Each build gets a copy, so students share no files."""
     version = process.run(["go", "version"], cwd="/").output
-    cache_dir = prepared.CACHE_DIR / f"go-{digest(version, *toolchains().settings)[:12]}"
+    cache_dir = prepared.CACHE_DIR / f"go-{digest(version, *node_toolchains.find().settings)[:12]}"
     with exclusive(cache_dir.with_suffix(".lock")):
         if not cache_dir.exists():
             with scratch_folder() as scratch:
@@ -171,86 +123,65 @@ def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
     folder, cached = scratch / "project", scratch / "cache"
     for directory in (folder, cached):
         directory.mkdir(exist_ok=True)
-    for name, data in project.files.items():
+    libraries = {f"{LIBRARIES}/{name}": data for name, data in project.libraries.items()}
+    for name, data in (project.files | libraries).items():
         (folder / name).parent.mkdir(parents=True, exist_ok=True)
         (folder / name).write_bytes(data)
         (folder / name).chmod(0o755)  # zip files lose the execute bit
-    build_argv, run_argv, concern = _commands(project)
-    if not run_argv:
-        return Built(process.Done(1, concern, 0.0), concern)
-    done = process.Done(0, "", 0.0)
-    if build_argv:
-        _change_owner(box.user, folder, cached)
-        inside = CACHE if box.uses_bubblewrap else cached
-        mounts = [Mount(folder, SANDBOX_DIR, writable=True), Mount(cached, CACHE, writable=True)]
-        settings = [f"GOCACHE={inside}/go", f"TMPDIR={inside}"]
-        command = [*_sandboxed(project, box, mounts, BUILD_LIMITS), *settings, *build_argv]
-        done = process.run(command, cwd=folder, timeout=BUILD_SECONDS)
-    _remove_special_files(folder, box)
-    if done.ok and project.kind == "make" and not (folder / PROGRAM).is_file():
-        concern = f"make succeeded, but built no program named {PROGRAM}"
-        return Built(process.Done(1, concern, 0.0), concern)
+    _change_owner(box.user, folder, cached)
+    try:
+        start = _compile(project, box, folder, cached)
+    except BuildError as error:
+        return Built(error.done)
+    finally:
+        _remove_special_files(folder, box)
     # Without bubblewrap the nodes share /tmp, so they may not write into any file.
     limits = NODE_LIMITS if box.uses_bubblewrap else replace(NODE_LIMITS, file=0)
-    argv = [*_sandboxed(project, box, [Mount(folder, SANDBOX_DIR)], limits), *run_argv]
+    argv = [*_sandboxed(project, box, [Mount(folder, SANDBOX_DIR)], limits), *start.argv]
     script = f"#!/bin/sh\ncd {shlex.quote(str(folder))} && exec {shlex.join(argv)}\n"
     (scratch / START).write_text(script, encoding="utf-8")
     (scratch / START).chmod(0o700)
-    return Built(done, concern)
+    return Built(process.Done(0, "", 0.0), start.guess)
 
 
-def _sandboxed(project: Project, box: Sandbox, mounts: list[Mount], limits: Limits) -> list[str]:
-    tools = toolchains()
+def _compile(project: Project, box: Sandbox, folder: Path, cached: Path) -> Start:
+    inside = CACHE if box.uses_bubblewrap else cached
+    mounts = [Mount(folder, SANDBOX_DIR, writable=True), Mount(cached, CACHE, writable=True)]
+    # Rust's compiler needs /proc, which some containers do not allow a sandbox to mount.
+    has_proc = bool(project.named(".rs", RUN)) and box.works(has_proc=True)
+    prefix = _sandboxed(project, box, mounts, BUILD_LIMITS, has_proc)
+    prefix += [f"GOCACHE={inside}/go", f"CARGO_HOME={inside}/cargo", f"TMPDIR={inside}"]
+    deadline = time.monotonic() + BUILD_SECONDS
+
+    def run(*argv: str) -> str:
+        done = process.run([*prefix, *argv], cwd=folder, timeout=deadline - time.monotonic())
+        if not done.ok:
+            raise BuildError(done)
+        return done.output
+
+    try:
+        return node_recipes.build(project, run)
+    except BuildError as error:
+        folders = [name for name in project.dropped if name.endswith("/")]
+        if not folders or not NO_FOLDER.search(error.done.output):
+            raise
+        # The build may expect its output folders. They were not created in advance, because a
+        # script's `mkdir build` would then fail.
+        try:
+            run("mkdir", "-p", "--", *folders)
+            return node_recipes.build(project, run)
+        except BuildError as second:
+            raise (error if "File exists" in second.done.output else second) from None
+
+
+def _sandboxed(
+    project: Project, box: Sandbox, mounts: list[Mount], limits: Limits, has_proc: bool = False
+) -> list[str]:
+    tools = node_toolchains.find()
+    if project.kind != "python":  # each mount slows down every start of a node
+        mounts = [*mounts, *tools.mounts]
     java = [f"JAVA_TOOL_OPTIONS={' '.join(JVM)}"] if project.kind == "scripts" else []
-    return [*box.command([*mounts, *tools.mounts], SANDBOX_DIR, limits), *tools.settings, *java]
-
-
-def _commands(project: Project) -> tuple[list[str], list[str], str]:
-    """Returns the build command, the start command, and a concern for the teacher if the commands
-    may not fit the project."""
-    if project.kind == "scripts":
-        build_argv = _script(project, BUILD) if BUILD in project.files else []
-        return build_argv, _script(project, RUN), ""
-    if project.kind == "make":
-        return ["make"], [f"./{PROGRAM}"], ""
-    if project.kind == "cpp":
-        sources = [f"./{path}" for path in project.named(*CPP)]
-        return ["g++", "-std=c++20", "-O1", "-I.", *sources, "-o", OUTPUT], [f"./{OUTPUT}"], ""
-    if project.kind == "go":
-        return _go_commands(project)
-    if project.kind == "java":
-        return _java_commands(project)
-    scripts = [path for path in project.named(".py") if "/" not in path]
-    mains = [path for path in scripts if b"__main__" in project.files[path]]
-    main = "node.py" if "node.py" in scripts else next(iter(mains or scripts), "node.py")
-    return [], ["python3", f"./{main}"], ""
-
-
-def _script(project: Project, name: str) -> list[str]:
-    return [f"./{name}"] if project.files.get(name, b"").startswith(b"#!") else ["bash", name]
-
-
-def _go_commands(project: Project) -> tuple[list[str], list[str], str]:
-    sources = [p for p in project.named(".go") if "/" not in p and not p.endswith("_test.go")]
-    if not any(re.search(rb"(?m)^package main\b", project.files[path]) for path in sources):
-        return [], [], "its top folder has no Go file of the package main"
-    packages = ["."] if "go.mod" in project.files else [f"./{path}" for path in sources]
-    return ["go", "build", "-o", OUTPUT, *packages], [f"./{OUTPUT}"], ""
-
-
-def _java_commands(project: Project) -> tuple[list[str], list[str], str]:
-    sources = [path for path in project.named(".java") if not path.startswith("src/test/")]
-    mains = [path for path in sources if JAVA_MAIN.search(project.files[path])]
-    mains = [path for path in mains if Path(path).stem == "Node"] or mains
-    if not mains:
-        return [], [], "no Java class has a main method"
-    package = JAVA_PACKAGE.search(project.files[mains[0]])
-    main = (f"{package[1].decode()}." if package else "") + Path(mains[0]).stem
-    libraries = ["-cp", ":".join([OUTPUT, *project.named(".jar")])]
-    compiler = ["javac", *(f"-J{option}" for option in JVM), "-encoding", "UTF-8", "-d", OUTPUT]
-    concern = f"several classes have a main method, and {main} was started" if mains[1:] else ""
-    build_argv = [*compiler, *libraries, *(f"./{path}" for path in sources)]
-    return build_argv, ["java", *JVM, *libraries, main], concern
+    return [*box.command(mounts, SANDBOX_DIR, limits, has_proc), *tools.settings, *java]
 
 
 def _change_owner(user: int | None, *folders: Path) -> None:

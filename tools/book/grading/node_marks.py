@@ -17,7 +17,7 @@ from typing import Any
 
 from book.common import process, sources
 from book.common.refusal import Refusal
-from book.grading import node_build, node_sources
+from book.grading import node_build, node_causes, node_sources, node_toolchains
 from book.grading.copies import KEEP_ONE, Work
 from book.grading.node_sources import Project
 from book.grading.sandbox import Sandbox
@@ -30,21 +30,12 @@ TEST_SECONDS, SECONDS_PER_SEED = 300, 6  # for one row of a rubric
 # The most lines that the feedback quotes from a compiler's output or a failure's events.
 MAX_LINES = 30
 MAX_LINE_CHARACTERS = 300
+MAX_DROPPED = 100  # the most files that the feedback names as left out
 MISSING = f"there is no folder with {node_sources.LAYOUTS}"
 BY_HAND = "look at the files, and enter the mark by hand"
 RETRY = "run the command again on an idle machine; if nothing changes, enter the provisional points"
 # raftcheck's messages about a step that took too long.
 TIMEOUT = re.compile(r"did not finish a \w+ within|was silent for \d+ s|waited \d+ s for")
-# Signs that a limit, a missing program or an old compiler stopped the build or the node.
-MACHINE = re.compile(
-    r"^bwrap:|status (?:126|127|137|152|153)\b|signal 9\b|Killed|did not happen again"
-    r"|temporarily unavailable|No space left|Read-only file system|out of memory|OutOfMemory"
-    r"|MemoryError|bad_alloc|(?:annot|ailed to|ould not) (?:allocate|reserve|fork|create .*thread)"
-    r"|: (?:command )?not found|(?:env|make): .*No such file|requires go\b|is not in (?:GOROOT|std)"
-    r"|GOPROXY=off|missing go.sum|No module named|package \S+ does not exist"
-    r"|(?:not supported in|preview feature|unrecognized command-line option)",
-    re.MULTILINE | re.IGNORECASE,
-)
 Progress = Callable[[str], None]
 
 
@@ -66,7 +57,8 @@ class Failure:
     lines: list[str]
     page: str = ""
     # Why the grading machine, rather than the student, may have caused the failure.
-    machine: str = ""
+    concern: str = ""
+    remedy: str = ""
 
 
 @cache
@@ -78,7 +70,7 @@ def raftcheck() -> Path:
 def grader_digest() -> str:
     """Returns a digest of everything that a mark depends on, except the submission and seeds."""
     folders = ("tools/raftcheck", "tools/book/grading", "tools/book/teaching")
-    return digest(sources.digest(folders), *node_build.toolchains().settings)
+    return digest(sources.digest(folders), *node_toolchains.find().settings)
 
 
 def mark(
@@ -101,13 +93,19 @@ def mark(
             result = _tested(Tester(milestone, found[0], box, scratch, jobs, progress), seeds)
         else:
             result = _build_failure_mark(found[0], built.done, box)
+    if dropped := found[0].dropped:
+        names = ", ".join(map(_printable, dropped[:MAX_DROPPED]))
+        more = f" and {len(dropped) - MAX_DROPPED} more" if dropped[MAX_DROPPED:] else ""
+        result = replace(result, text=f"{result.text}\nThe grader left out: {names}{more}")
     if found[1:]:
         labels = " and ".join(project.label for project in found)
         problem = f"there are {len(found)} different projects: {labels}"
         text = f"{result.text}\n{problem}; only the first was graded"
         return replace(result, text=text, concern=problem, remedy=KEEP_ONE)
-    if not result.passed and not result.concern and (guess := found[0].guess or built.concern):
-        return replace(result, text=f"{result.text}\nNote: {guess}.", concern=guess, remedy=BY_HAND)
+    if not result.passed and (guess := _printable(built.concern or found[0].guess)):
+        text = f"{result.text}\nNote: {guess}."
+        concern = "; ".join(filter(None, [result.concern, guess]))
+        return replace(result, text=text, concern=concern, remedy=result.remedy or BY_HAND)
     return result
 
 
@@ -116,20 +114,35 @@ def _build_failure_mark(project: Project, done: process.Done, box: Sandbox) -> M
     if done.timed_out:
         problem = f"the build did not finish in {node_build.BUILD_SECONDS} s"
         return Mark(0, False, f"✗ {problem}", concern=problem, remedy=RETRY)
-    lines = done.output.strip().splitlines()
-    first_error = next((at for at, line in enumerate(lines) if "error" in line.lower()), 0)
-    text = "\n".join(["✗ The project does not build.", *_quoted(lines[max(0, first_error - 3) :])])
-    return Mark(0, False, text, concern=_machine_fault(done.output), remedy=BY_HAND)
+    lines = done.output.strip().splitlines() or [f"it exited with status {done.code}"]
+    shown = _quoted(lines[max(0, (node_causes.first_error(lines) or 0) - 3) :])
+    failure = _withheld(
+        Failure(shown),
+        project,
+        "the project does not build",
+        *node_causes.likeliest(project, lines),
+    )
+    text = "\n".join(["✗ The project does not build.", *failure.lines])
+    return Mark(0, False, text, concern=failure.concern, remedy=failure.remedy)
+
+
+def _withheld(failure: Failure, project: Project, problem: str, cause: str, remedy: str) -> Failure:
+    lines, concern = failure.lines, f"{problem}: {_printable(cause)}"
+    if versions := node_toolchains.versions(list(project.files)):
+        lines = [*lines, *_quoted([f"The grader has {versions}."])]
+        concern += f" (the grader has {versions})"
+    return Failure(lines, failure.page, concern, _printable(remedy))
 
 
 def _tested(tester: Tester, seeds: range) -> Mark:
     milestone, points, lines = tester.milestone, 0, []
     for at, row in enumerate(milestone.tests):
-        if failure := tester.failure(row, seeds, "--ignore-state"):
+        if failure := tester.failure(row, seeds, "--ignore-state", "--fresh"):
             lines += [f"✗ 0 of {row.points}: {row.shows}", *failure.lines]
             later = (*milestone.tests[at + 1 :], *milestone.criteria)
             lines += [f"- 0 of {row.points}, not reached: {row.shows}" for row in later]
-            return Mark(points, False, "\n".join(lines), failure.page, failure.machine, RETRY)
+            text = "\n".join(lines)
+            return Mark(points, False, text, failure.page, failure.concern, failure.remedy)
         points += row.points
         lines.append(f"✓ {row.points} of {row.points}: {row.shows}")
     result = Mark(points, True, "\n".join(lines))
@@ -141,13 +154,15 @@ def _tested(tester: Tester, seeds: range) -> Mark:
     if milestone.tests[-1].until == "store":
         return result
     # The nodes' state reports reveal some bugs that no client observed, but a report may itself be
-    # wrong, so such a failure only makes the mark provisional.
-    if failure := tester.failure(milestone.tests[-1], seeds):
+    # wrong, so such a failure only makes the mark provisional. This test awards no points, so it
+    # may reuse processes. New processes must confirm a failure, because `reset` is not graded.
+    last = milestone.tests[-1]
+    if tester.failure(last, seeds) and (failure := tester.failure(last, seeds, "--fresh")):
         concern = "clients saw no error, but a test that also checks the state reports fails"
         lines += [f"! The points are provisional: {concern}.", *failure.lines]
         remedy = "read the feedback, and decide whether the Raft or only its report is wrong"
-        if failure.machine:
-            concern, remedy = failure.machine, RETRY
+        if failure.concern:
+            concern, remedy = failure.concern, failure.remedy
         return Mark(points, False, "\n".join(lines), failure.page, concern, remedy)
     return result
 
@@ -166,28 +181,40 @@ class Tester:
     def failure(self, row: Row, chosen: range, *more: str) -> Failure | None:
         self.progress(" ".join([*row.options(), *more]))
         seeds = row.seeds(chosen)
-        options = [*row.options(), *more, "--fresh", "--json", "--jobs", str(self.jobs)]
+        options = [*row.options(), *more, "--json", "--jobs", str(self.jobs)]
         options += ["--seed", str(seeds.start), "--runs", str(len(seeds))]
         options += ["--timeout", str(STEP_SECONDS), "--", f"./{node_build.START}"]
         limit = TEST_SECONDS + SECONDS_PER_SEED * len(seeds)
         done = process.run([raftcheck(), *options], cwd=self.scratch, timeout=limit)
         if done.timed_out:
             problem = f"the test did not finish in {limit} s"
-            return Failure(_quoted([problem]), machine=problem)
+            return Failure(_quoted([problem]), concern=problem, remedy=RETRY)
         try:
             result = json.loads(done.output.rstrip("\n").rpartition("\n")[2])
         except ValueError:
-            raise Refusal(f"raftcheck failed: {done.tail(1) or done.code}", RETRY) from None
+            problem = f"raftcheck failed: {done.tail(1) or done.code}"
+            raise Refusal(problem, "run the command again") from None
         if result["result"] == "pass":
             return None
         if result["result"] == "violation":
             return self._described(result["failure"], chosen)
         node_build.require_toolchain(self.project.kind, self.box)
-        failure = result["failure"]
-        machine = _machine_fault("\n".join([failure["message"], *failure["printed"]]))
+        return self._diagnosed(result["failure"], chosen)
+
+    def _diagnosed(self, failure: dict[str, Any], chosen: range) -> Failure:
+        """Describes a crash or a protocol error, and decides whether it needs a review."""
+        described, project = self._described(failure, chosen), self.project
         if TIMEOUT.search(failure["message"]):
-            machine = f"a node took more than {STEP_SECONDS} s for one step"
-        return replace(self._described(failure, chosen), machine=machine)
+            concern = f"a node took more than {STEP_SECONDS} s for one step"
+            return replace(described, concern=concern, remedy=RETRY)
+        lines = [*failure["printed"], failure["message"]]
+        inputs = ((self.scratch / name).read_bytes() for name in failure["inputs"])
+        if all(received.count(b"\n") <= 1 for received in inputs):  # no node got past `init`
+            cause = node_causes.likeliest(project, lines)
+            return _withheld(described, project, "the node does not start", *cause)
+        if known := node_causes.known(project, lines):
+            return _withheld(described, project, "the node may fail only in the grader", *known)
+        return described
 
     def _described(self, failure: dict[str, Any], chosen: range) -> Failure:
         # raftcheck starts with fixed runs that do not depend on the seed, so any chosen seed
@@ -208,15 +235,10 @@ class Tester:
         return Failure(lines, page.replace(replay, json.dumps(command)))
 
 
-def _machine_fault(output: str) -> str:
-    line = next((line for line in output.splitlines() if MACHINE.search(line)), "")
-    return line and f"a limit or a missing tool may have caused this failure: {_printable(line)}"
-
-
 def _quoted(lines: list[str]) -> list[str]:
     omitted = [f"… {len(lines) - MAX_LINES} more lines"] if lines[MAX_LINES:] else []
     return [f"    {_printable(line)}" for line in (*lines[:MAX_LINES], *omitted)]
 
 
 def _printable(line: str) -> str:
-    return re.sub(r"[\x00-\x08\x0a-\x1f\x7f-\x9f]", "?", line[:MAX_LINE_CHARACTERS])
+    return re.sub(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\ud800-\udfff]", "?", line[:MAX_LINE_CHARACTERS])

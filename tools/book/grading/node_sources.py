@@ -2,39 +2,51 @@
 
 from __future__ import annotations
 
+import re
 import unicodedata
+from collections.abc import Iterator
 from contextlib import suppress
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from book.common import saved
 from book.common.refusal import Refusal
 from book.exercises import model
-from book.grading.copies import Work
+from book.grading.copies import Work, is_environment, is_tool_output
 from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
 
 RUN, BUILD = "run.sh", "build.sh"
 CPP = (".cpp", ".cc", ".cxx")
 MAKEFILES = ("Makefile", "makefile", "GNUmakefile")
-ENTRY_FILES = (RUN, *MAKEFILES, "go.mod", "node.py", "Node.java")
+CMAKE, CARGO = "CMakeLists.txt", "Cargo.toml"
+ENTRY_FILES = (RUN, *MAKEFILES, CMAKE, CARGO, "go.mod", "node.py", "Node.java")
 # Languages that need a run.sh.
 OTHER_SOURCES = (".c", ".cs", ".ex", ".hs", ".js", ".kt", ".ml", ".rb", ".rs", ".scala", ".ts")
 GENERATED_FOLDERS = ("raftcheck-out", "__pycache__", "venv", "target", "build")
 GENERATED_FILES = (".o", ".gch", ".class", ".pyc", ".exe")
 # The magic numbers of Linux and macOS executables.
 PROGRAMS = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe")
-LAYOUTS = "a node.py, a Makefile, a go.mod, Java files or a run.sh"
+LAYOUTS = "a node.py, Makefile, CMakeLists.txt, go.mod, Cargo.toml, run.sh or Java files"
+TEST_PATH = re.compile(r"(^|[/_-])(?i:(unit)?tests?|testdata)($|[/_.-])|Tests?\.java$")
+VENDOR = "vendor"  # cargo verifies the checksum of every file in this folder
+LIBRARY_FOLDERS = (VENDOR, "third_party", "external")
+LIBRARIES = ".libraries"  # the folder in which the build finds `Project.libraries`
+INSTALLERS = ("pip", "setuptools", "pkg_resources", "distutils-precedence.pth")
 
 
 @dataclass(frozen=True)
 class Project:
     """A student's sources. `kind` selects how they are built, and `guess` explains why the grader
-    may have misread the project."""
+    may have misread the project. `dropped` lists what was left out, and a folder there ends with a
+    slash. `libraries` are the packages of the virtual environment in the folder `environment`."""
 
     kind: str
     files: dict[str, bytes]
     label: str = field(default="", compare=False)
     guess: str = field(default="", compare=False)
+    dropped: tuple[str, ...] = field(default=(), compare=False)
+    environment: str = field(default="", compare=False)
+    libraries: dict[str, bytes] = field(default_factory=dict, compare=False)
 
     def named(self, *suffixes: str) -> list[str]:
         return [path for path in self.files if path.endswith(suffixes)]
@@ -53,7 +65,15 @@ def find(work: Work) -> list[Project]:
             roots.append(folder)
             if (project := _read(label, folder, kinds[folder])) not in found:
                 found.append(project)
+    tests = [project for project in found if is_test(project.label)]
+    if tests and len(found) == len(tests) + 1:
+        (project,) = (project for project in found if project not in tests)
+        return [replace(project, guess=f"{tests[0].label} was taken for tests, and not graded")]
     return found
+
+
+def is_test(path: str) -> bool:
+    return bool(TEST_PATH.search(path))
 
 
 def has_other_sources(work: Work) -> bool:
@@ -70,7 +90,18 @@ def _may_be_project(label: str) -> bool:
 
 
 def _names(folder: Path) -> list[str]:
-    return [p.name for p in folder.iterdir() if _is_plain_file(p) and not is_junk_file(p.name)]
+    files = (p for p in folder.iterdir() if _is_plain_file(p) and not is_junk_file(p.name))
+    return [path.name for path in files if not _is_from_cmake(path)]
+
+
+def _is_from_cmake(file: Path) -> bool:
+    is_generated = file.name == "Makefile" and _start(file).startswith(b"# CMAKE generated file")
+    return is_generated or file.name == "CMakeCache.txt"
+
+
+def _start(file: Path, size: int = MAX_FILE_BYTES) -> bytes:
+    with file.open("rb") as stream:
+        return stream.read(size)
 
 
 def _is_plain_file(path: Path) -> bool:
@@ -81,11 +112,15 @@ def _kinds(folder: Path) -> list[str]:
     """Returns the kinds of project, such as "make" or "go", that the folder's files match."""
     names = _names(folder)
     # A script that calls raftcheck is the student's own test, and does not start a node.
-    if RUN in names and b"raftcheck --" not in (folder / RUN).read_bytes()[:MAX_FILE_BYTES]:
+    if RUN in names and b"raftcheck --" not in _start(folder / RUN):
         return ["scripts"]
+    makefile = next((folder / name for name in MAKEFILES if name in names), None)
+    if makefile and CMAKE in names and b"cmake" in _start(makefile):
+        makefile = None  # it only calls CMake
     has = {
-        "make": any(name in MAKEFILES for name in names)
-        and any(path.suffix in (*CPP, ".c") for path in folder.rglob("*")),
+        "make": makefile and any(path.suffix in (*CPP, ".c") for path in _walk(folder)),
+        "cmake": CMAKE in names,
+        "cargo": CARGO in names,
         "go": any(name == "go.mod" or name.endswith(".go") for name in names),
         "python": "node.py" in names,
         "java": any(name.endswith(".java") for name in names) or any(folder.glob("src/**/*.java")),
@@ -100,33 +135,93 @@ def _guessed_kinds(folder: Path) -> list[str]:
 
 def _is_part_of(folder: Path, root: Path) -> bool:
     """Whether `folder` belongs to the project at `root`. A subfolder that repeats the project's
-    entry file is probably another version of the project."""
-    return folder.is_relative_to(root) and not {*ENTRY_FILES} & {*_names(folder)} & {*_names(root)}
+    entry file is probably another version of the project, unless it is a library or a module."""
+    if not folder.is_relative_to(root):
+        return False
+    parts = folder.relative_to(root).parts
+    repeated = {*ENTRY_FILES} & {*_names(folder)} & {*_names(root)}
+    if not repeated or parts[0] in LIBRARY_FOLDERS:
+        return True
+    manifests = b"".join(_start(root / name) for name in repeated & {CMAKE, CARGO})
+    mention = rf"(?i)(add_subdirectory\s*\(|members\s*=|path\s*=)[^)\]]*\b{re.escape(parts[0])}\b"
+    return bool(re.search(mention, manifests.decode(errors="replace")))
+
+
+def _walk(folder: Path, is_vendored: bool = False) -> Iterator[Path]:
+    """Yields the files and links in `folder`, and the subfolders that are empty or left out."""
+    for path in sorted(folder.iterdir()):
+        is_kept = is_vendored or not _is_left_out(path)
+        if is_kept and path.is_dir() and not path.is_symlink() and any(path.iterdir()):
+            yield from _walk(path, is_vendored or _is_vendor(path))
+        else:
+            yield path
+
+
+def _is_vendor(folder: Path) -> bool:
+    return folder.name == VENDOR and (folder.parent / CARGO).is_file()
+
+
+def _is_left_out(path: Path) -> bool:
+    if path.is_symlink() or (is_junk_file(path.name) and path.name != ".cargo"):
+        return True
+    if path.is_dir():
+        return path.name in GENERATED_FOLDERS or is_tool_output(path)
+    if not path.is_file() or path.suffix in GENERATED_FILES:
+        return True
+    return _is_from_cmake(path) or _start(path, 4) in PROGRAMS
+
+
+def _is_readable(path: Path) -> bool:
+    return _is_plain_file(path) and path.stat().st_size <= MAX_FILE_BYTES
 
 
 def _read(label: str, root: Path, kinds: list[str]) -> Project:
-    files, guess = {}, ""
-    for path in sorted(root.rglob("*")):
-        parts = path.relative_to(root).parts
-        if any(map(is_junk_file, parts)) or {*parts[:-1]} & {*GENERATED_FOLDERS}:
-            continue
-        name = "/".join(map(_repaired, parts))
-        if path.is_symlink():
-            guess = f"the symbolic link {name} was left out"
-        elif not path.is_file() or path.suffix in GENERATED_FILES:
-            continue
-        elif path.suffix == ".d" and kinds[0] == "make":
-            continue  # make's dependency files name headers on the student's computer
-        elif path.stat().st_size <= MAX_FILE_BYTES:
-            if not (data := path.read_bytes()).startswith(PROGRAMS):
-                files[name] = _normalised(data)
-        elif path.suffix in (*CPP, ".h", ".hpp", ".a", ".go", ".java", ".jar", ".py"):
-            guess = f"{name} was left out because it is larger than {MAX_FILE_BYTES // 1000} kB"
+    files, dropped = {}, {}
+    for path in _walk(root):
+        name = "/".join(map(_repaired, path.relative_to(root).parts))
+        # make's dependency files name headers on the student's computer.
+        is_stale = path.suffix == ".d" and kinds[0] == "make"
+        if _is_readable(path) and _is_vendor(root / name.partition("/")[0]):
+            files[name] = path.read_bytes()
+        elif _is_readable(path) and not _is_left_out(path) and not is_stale:
+            files[name] = _normalised(path.read_bytes())
+        else:
+            dropped[name + "/" * (path.is_dir() and not path.is_symlink())] = path
+    guess = next(filter(None, (_why_needed(*each, files) for each in dropped.items())), "")
     if len(kinds) > 1:
         guess = f"it could be built in several ways ({', '.join(kinds)})"
     elif not _kinds(root):
         guess = f"it does not have {LAYOUTS}, so the grader guessed how to start it"
-    return Project(kinds[0], files, label or ".", guess)
+    project = Project(kinds[0], files, label or ".", guess, tuple(dropped))
+    for name, path in dropped.items():
+        if kinds[0] in ("python", "scripts") and name.endswith("/") and is_environment(path):
+            return replace(project, environment=name.rstrip("/"), libraries=_libraries(path))
+    return project
+
+
+def _why_needed(name: str, path: Path, files: dict[str, bytes]) -> str:
+    """Returns a remark if the project may fail because this file was left out."""
+    if path.is_symlink():
+        return f"the symbolic link {name} was left out"
+    if not path.is_file() or "." not in path.name:
+        return ""
+    sources = (*CPP, ".h", ".hpp", ".a", ".go", ".java", ".jar", ".py")
+    if path.suffix in sources and not _is_readable(path):
+        return f"{name} was left out because it is larger than {MAX_FILE_BYTES // 1000} kB"
+    quoted = re.compile(rb"[\"'/]%s[\"']" % re.escape(path.name.encode(errors="replace")))
+    user = next((source for source, data in files.items() if quoted.search(data)), "")
+    return user and f"{name} was left out, but {user} names it"
+
+
+def _libraries(environment: Path) -> dict[str, bytes]:
+    return {
+        str(path.relative_to(packages)): path.read_bytes()
+        for packages in _walk(environment)
+        if packages.name == "site-packages" and packages.is_dir() and not packages.is_symlink()
+        for path in _walk(packages)
+        if _is_readable(path) and not _is_left_out(path)
+        if path.relative_to(packages).parts[0] not in INSTALLERS
+    }
 
 
 def _repaired(name: str) -> str:

@@ -7,6 +7,8 @@ import unicodedata
 from collections.abc import Iterable
 from dataclasses import dataclass
 
+from book.grading import archives
+
 # Moodle's name for an upload. The participant ID is different in each assignment.
 MOODLE_UPLOAD = re.compile(r"(.*?)_(\d+)_assignsubmission_.*")
 PARTICIPANT = re.compile(r"participant[ _]?(\d+)")
@@ -32,7 +34,7 @@ class Person:
 
 def plain(name: str) -> str:
     """Normalises a name's case, spaces and Unicode form. macOS stores ö as two code points."""
-    return " ".join(unicodedata.normalize("NFKC", name).casefold().split()).removesuffix(".zip")
+    return archives.SUFFIX.sub("", " ".join(unicodedata.normalize("NFKC", name).casefold().split()))
 
 
 def identify(label: str) -> Person:

@@ -76,7 +76,7 @@ class Review:
 def submission_concerns(directory: Path, found: list[Submission]) -> Iterator[Concern]:
     """Yields concerns about stray files, and about submissions that may be from one student."""
     for name in submissions.stray_files(directory):
-        problem = f"{name} is neither a folder nor a .zip file, so it is not graded"
+        problem = f"{name} is neither a folder nor an archive, so it is not graded"
         yield Concern(
             "", problem, "if it is a submission, unpack it into a folder", withholds=False
         )

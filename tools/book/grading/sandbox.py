@@ -18,6 +18,7 @@ FIRST_USER = 1_000_000_000
 MAX_SANDBOXES = 64  # sandboxes of one command
 MAX_USER_THREADS = 8192  # leaves room for the threads of a desktop, but stops a fork bomb
 SYSTEM = ("/bin", "/lib", "/lib64", "/sbin")
+PATH = "PATH=/usr/local/bin:/usr/bin:/bin"
 TMP = 64_000_000  # the size of the sandbox's /tmp, in bytes
 REMEDY = "apt-get install bubblewrap"
 RISK = "submitted code could read this machine's files and use its network"
@@ -59,11 +60,15 @@ class Sandbox:
         return "no sandbox" if self.user is None else "another user, without bubblewrap"
 
     def command(
-        self, mounts: Sequence[Mount], cwd: Path | str, limits: Limits = RUN_LIMITS
+        self,
+        mounts: Sequence[Mount],
+        cwd: Path | str,
+        limits: Limits = RUN_LIMITS,
+        has_proc: bool = False,
     ) -> list[str]:
         """Returns the prefix that runs a program in the sandbox. It ends with `env -i`."""
         return [
-            *(self._wrapped(mounts, cwd) if self.uses_bubblewrap else []),
+            *(self._wrapped(mounts, cwd, has_proc) if self.uses_bubblewrap else []),
             *self._as_user(),
             "prlimit",
             "--core=0",
@@ -73,7 +78,7 @@ class Sandbox:
             f"--cpu={limits.seconds}",
             "env",
             "-i",
-            "PATH=/usr/local/bin:/usr/bin:/bin",
+            PATH,
             "HOME=/tmp",
             "LC_ALL=C.UTF-8",
         ]
@@ -88,12 +93,16 @@ class Sandbox:
             return MAX_USER_THREADS
         return min(current, MAX_USER_THREADS)
 
-    def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str) -> list[str]:
-        """Returns the bubblewrap command. The sandbox has no network and no /proc, and sees only
-        its own processes, the system's files and `mounts`."""
+    def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str, has_proc: bool) -> list[str]:
+        """Returns the bubblewrap command. The sandbox has no network, and sees only its own
+        processes, the system's files and `mounts`."""
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]
+        if has_proc:
+            # /proc/1/environ would otherwise show the teacher's environment variables.
+            args[:1] = ["env", "-i", PATH, shutil.which("bwrap") or "bwrap"]
+            args += ["--proc", "/proc", "--remount-ro", "/proc"]
         for top in map(Path, SYSTEM):
             if top.is_symlink():
                 args += ["--symlink", str(top.readlink()), str(top)]
@@ -123,10 +132,10 @@ class Sandbox:
         ids = [f"--reuid={self.user}", f"--regid={self.user}", "--clear-groups"]
         return ["setpriv", *ids, "--inh-caps=-all", "--bounding-set=-all", "--no-new-privs"]
 
-    def works(self) -> bool:
+    def works(self, has_proc: bool = False) -> bool:
         """Returns whether the sandbox can start a program that reads the files it needs."""
         folder = "/usr" if self.uses_bubblewrap else str(BUILD)
-        return process.run([*self.command([], "/"), "ls", folder], timeout=20).ok
+        return process.run([*self.command([], "/", has_proc=has_proc), "ls", folder], timeout=20).ok
 
 
 def find(number: int = 0) -> Sandbox:

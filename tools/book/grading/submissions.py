@@ -1,14 +1,10 @@
-"""Finds and unpacks the submissions: one folder or zip file per student, laid out like
-practice/."""
+"""Finds the submissions: one folder or archive per student, laid out like practice/."""
 
 from __future__ import annotations
 
 import re
 import shutil
-import stat
 import unicodedata
-import zipfile
-import zlib
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
@@ -18,16 +14,18 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import migration, workspace
 from book.exercises.model import Exercise
-from book.grading import handed_in, people
+from book.grading import archives, handed_in, people
+from book.grading.archives import MAX_TOTAL_BYTES, is_archive
 from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
-from book.grading.invalid_submission import InvalidSubmission
 from weave.digests import digest
 
-MAX_FILES = 10_000  # the maximum number of files in a zip file
-MAX_TOTAL_BYTES = 200_000_000  # their maximum total size, in bytes
 PRACTICE = "practice"
 MAX_OUTER_FOLDERS = 4  # the maximum number of outer folders around the work
-BROKEN = (zipfile.BadZipFile, zlib.error, RuntimeError, OSError, EOFError, ValueError)
+# Canvas and Blackboard put all uploads into one folder, with a prefix for each student. Canvas
+# appends a number to a resubmitted file, and Blackboard adds a receipt named after the prefix.
+CANVAS_FILE = re.compile(r"([^_\s]+(?:_(?i:late))?_\d{3,})_\d{4,}_(.+?)(?:-\d+)?(\.\w+|)")
+BLACKBOARD_FILE = re.compile(r"(.+_attempt_\d{4}(?:-\d\d){5})_?(.*?)(\.\w+|)")
+TEACHERS_FILE = re.compile(r"(?i).*\.(csv|tsv|xlsx?|ods|toml)|(index|readme|notes)(\.\w+)?")
 
 
 @dataclass(frozen=True)
@@ -46,9 +44,9 @@ class Submission:
     def opened(self, scratch: Path, exercises: list[Exercise]) -> Iterator[Path | None]:
         """Yields the folder that contains the exercises, or None if there is no exercise."""
         root = self.path
-        if is_zip(self.path):
+        if is_archive(self.path):
             root = scratch / "submitted"
-            unpack(self.path, root)
+            archives.unpack(self.path, root)
         try:
             yield _practice(root, exercises)
         finally:
@@ -63,7 +61,7 @@ class Submission:
                 if path.is_symlink() and path != upload:
                     content = f"link {path.readlink()}"
                 elif path.is_file() and path.stat().st_size <= (
-                    MAX_TOTAL_BYTES if is_zip(path) else MAX_FILE_BYTES
+                    MAX_TOTAL_BYTES if is_archive(path) else MAX_FILE_BYTES
                 ):
                     content = digest(path.read_bytes())
                 else:
@@ -77,88 +75,65 @@ def find(directory: Path) -> list[Submission]:
     if not directory.is_dir():
         raise Refusal(
             f"{shown(directory)} is not a directory",
-            "--submissions needs a directory with one folder or .zip file per student",
+            "--submissions needs a directory with one folder or archive per student",
         )
     found = [
         Submission(_name(first), first, tuple(others))
         for first, *others in _by_student(directory)
-        if _is_upload(first)
+        if not _is_stray(first)
     ]
     if not found:
         raise Refusal(
-            f"{shown(directory)} contains no folder and no .zip file", "add one for each student"
+            f"{shown(directory)} contains no folder and no archive", "add one for each student"
         )
     return found
 
 
 def stray_files(directory: Path) -> list[str]:
-    """Files that belong to no submission, and that the grader cannot open."""
-    unmatched = (group for group in _by_student(directory) if not _is_upload(group[0]))
+    """Files that belong to no student, such as the teacher's tables."""
+    unmatched = (group for group in _by_student(directory) if _is_stray(group[0]))
     return sorted(path.name for group in unmatched for path in group)
 
 
+def _is_stray(path: Path) -> bool:
+    is_students = _is_upload(path) or _prefixed(path) or people.identify(path.name).participant
+    return not is_students and bool(TEACHERS_FILE.fullmatch(path.name))
+
+
 def _by_student(directory: Path) -> list[list[Path]]:
-    """Groups the entries by participant ID, or else by name. Folders and zip files come first."""
+    """Groups the entries by participant ID, or else by name. A loose file joins the archive with
+    the same prefix. Folders and archives come first."""
+    paths = [path for path in sorted(directory.iterdir()) if not is_junk_file(path.name)]
+    owners = {it[1]: _name(path) for path in paths if _is_upload(path) and (it := _prefixed(path))}
     groups: dict[tuple[str, str], list[Path]] = {}
-    for path in sorted(directory.iterdir()):
-        if not is_junk_file(path.name):
-            participant = people.identify(path.name).participant
-            groups.setdefault((participant, "" if participant else _name(path)), []).append(path)
+    for path in paths:
+        participant = people.identify(path.name).participant
+        name = owners.get(_name(path), _name(path))
+        groups.setdefault((participant, "" if participant else name), []).append(path)
     return [sorted(group, key=lambda path: not _is_upload(path)) for group in groups.values()]
 
 
+def _prefixed(path: Path) -> re.Match[str] | None:
+    name = unicodedata.normalize("NFC", path.name)
+    return BLACKBOARD_FILE.fullmatch(name) or CANVAS_FILE.fullmatch(name)
+
+
+def original_name(path: Path) -> str:
+    """Returns the student's name for a loose file that a platform has renamed, or else ""."""
+    found = None if _is_upload(path) else _prefixed(path)
+    return found[2] + found[3] if found else ""
+
+
 def _name(path: Path) -> str:
-    name = path.name if path.is_dir() else re.sub(r"(?i)(\.tar)?\.\w+$", "", path.name)
-    return unicodedata.normalize("NFC", name)
+    name = unicodedata.normalize("NFC", path.name)
+    if _is_upload(path):
+        return name if path.is_dir() else archives.SUFFIX.sub("", name)
+    found = _prefixed(path)
+    return found[1] if found else re.sub(r"(?i)(\.tar)?\.\w+$", "", name)
 
 
 def _is_upload(path: Path) -> bool:
-    return path.is_dir() or is_zip(path)
-
-
-def is_zip(path: Path) -> bool:
-    return path.suffix.lower() == ".zip" and not path.is_dir()
-
-
-def unpack(file: Path, root: Path) -> None:
-    """Unpacks regular files within the size limits. A symbolic link becomes a dangling link, so
-    that reading the answer reports it."""
-    try:
-        with zipfile.ZipFile(file) as archive:
-            entries = [e for e in archive.infolist() if not e.filename.startswith("__MACOSX/")]
-            if len(entries) > MAX_FILES:
-                raise InvalidSubmission(
-                    f"{file.name} contains {len(entries)} files", f"the limit is {MAX_FILES}"
-                )
-            if sum(entry.file_size for entry in entries) > MAX_TOTAL_BYTES:
-                raise InvalidSubmission(f"{file.name} is too large", "submit only text files")
-            for entry in entries:
-                name = _with_slashes(entry.filename)
-                target = root / name
-                if ".." in Path(name).parts or Path(name).is_absolute():
-                    raise InvalidSubmission(
-                        f"{file.name} contains a path that leads outside the archive: {name}"
-                    )
-                if name.endswith("/"):
-                    target.mkdir(parents=True, exist_ok=True)
-                    continue
-                target.parent.mkdir(parents=True, exist_ok=True)
-                if stat.S_ISLNK(entry.external_attr >> 16):
-                    target.symlink_to("nowhere")
-                elif entry.file_size <= MAX_FILE_BYTES:
-                    target.write_bytes(archive.read(entry))
-                else:
-                    with target.open("wb") as large:
-                        large.truncate(entry.file_size)  # rejected later by its size
-    except BROKEN as error:
-        raise InvalidSubmission(
-            f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
-        ) from None
-
-
-def _with_slashes(name: str) -> str:
-    """Replaces the backslashes that Windows PowerShell writes into archives."""
-    return name.replace("\\", "/")
+    return path.is_dir() or is_archive(path)
 
 
 def levels(root: Path) -> Iterator[list[Path]]:

@@ -8,7 +8,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
-from book.grading import copies, node_marks, submissions
+from book.grading import archives, copies, node_marks
 from book.grading.submissions import Submission
 from book.project.commands import found_sandbox
 from book.setup import install
@@ -22,8 +22,8 @@ def mark(name: str, path: Path, seeds: str, out: Path) -> bool:
     """Prints the mark, and returns whether all tests pass."""
     milestone = milestones.find(name)
     chosen = milestones.seeds(seeds) if seeds else milestones.SEEDS
-    if not path.is_dir() and not (submissions.is_zip(path) and path.is_file()):
-        raise Refusal(f"{shown(path)} is not a folder or a .zip file", "name your Raft's folder")
+    if not path.is_dir() and not (archives.is_archive(path) and path.is_file()):
+        raise Refusal(f"{shown(path)} is not a folder, zip or tar file", "name your Raft's folder")
     install.ensure("project")
     box, jobs = found_sandbox(), min(os.cpu_count() or 1, MAX_JOBS)
     with (

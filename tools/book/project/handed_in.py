@@ -12,7 +12,7 @@ from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import migration, workspace
-from book.grading import submissions
+from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.own import folder, stubbing
 from weave.lint.rooms import room_of
@@ -47,13 +47,13 @@ def is_student_source(path: str) -> bool:
 
 
 def read(path: Path, stage: Stage | None) -> Tree:
-    """Reads the tree in the folder or zip file `path`. If `stage` is None, the tree's state file
+    """Reads the tree in the folder or archive `path`. If `stage` is None, the tree's state file
     must name the stage."""
     try:
-        if path.suffix.lower() != ".zip" or not path.is_file():
+        if not archives.is_archive(path) or not path.is_file():
             return read_tree(_root(path, shown(path)), stage)
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-            submissions.unpack(path, Path(scratch))
+            archives.unpack(path, Path(scratch))
             return read_tree(_root(Path(scratch), shown(path)), stage)
     except OSError as error:
         reason = f"{shown(error.filename or path)} can't be read: {error.strerror}"

@@ -204,7 +204,7 @@ def test_unchanged_submissions_are_not_graded_again(graded, exercises, capsys, m
 
 
 def test_an_empty_submissions_folder_is_rejected(tmp_path):
-    with pytest.raises(Refusal, match="contains no folder and no .zip file"):
+    with pytest.raises(Refusal, match="contains no folder and no archive"):
         batch.run(tmp_path, [], None, None, 1)
 
 

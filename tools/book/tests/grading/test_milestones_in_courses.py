@@ -17,6 +17,7 @@ from book.teaching import milestones
 from book.tests.project.design.generated_class import correct, edited, hand_in, inside, starter
 
 STORE = '[[exercise]]\nid = "project/store"\npoints = 10\nseeds = "90210..90211"\n'
+CMAKE = "CMakeLists.txt"
 EASY = "majorities/bars-and-blanks"
 
 
@@ -82,6 +83,15 @@ def test_the_course_on_the_teachers_page_can_be_read(tmp_path):
         ({"a/node.py": "1\n", "copy/node.py": "1\r\n"}, [("python", "a", False)]),
         ({"node.py": "1", "v2/node.py": "2"}, [("python", ".", False), ("python", "v2", False)]),
         ({"go.mod": "", "node.py": ""}, [("go", ".", True)]),
+        ({"node.py": "1", "tests/node.py": "2"}, [("python", ".", True)]),
+        ({"raft/Node.java": "", "test/NodeTest.java": ""}, [("java", "raft", True)]),
+        ({"node.py": "open('.env')", ".env": ""}, [("python", ".", True)]),
+        (
+            {"node.py": "", "pyvenv.cfg": "", "lib/site-packages/node.py": "1"},
+            [("python", ".", False)],
+        ),
+        ({CMAKE: "", "a.cpp": "", "Makefile": "# CMAKE generated file"}, [("cmake", ".", False)]),
+        ({CMAKE: "", f"v2/{CMAKE}": ""}, [("cmake", ".", False), ("cmake", "v2", False)]),
         ({"main.py": ""}, [("python", ".", True)]),
         ({"evening/store/raft.cpp": "", "._node.py": ""}, []),
     ],
@@ -102,6 +112,7 @@ def test_a_handout_has_briefs_but_no_secret_seed_and_no_starter(tmp_path):
     texts = {p.name + p.parent.name: p.read_text() for p in (tmp_path / "out").rglob("*.*")
              if p.is_file()}  # fmt: skip
     assert "./book project mark store" in texts["BRIEF.txtstore"]
+    assert re.search(r"Python\s3\.\d+\.\d+,\sGCC\s\d+", texts["BRIEF.txtstore"])
     assert "./book start evening/elections" in texts["BRIEF.txtelections"]
     assert not re.search("90210|struct Raft|@[A-Z]+@", "".join(texts.values()))
 
@@ -142,6 +153,24 @@ def test_a_failure_page_moves_with_its_feedback_and_is_removed_after_a_fix(tmp_p
     hand_in(tmp_path / "in/anna", correct("python"))
     graded(tmp_path)
     assert pages() == []
+
+
+@pytest.mark.parametrize("survives_reset", [True, False])
+def test_only_the_test_without_points_reuses_processes(survives_reset):
+    calls = []
+
+    class Recorder:
+        milestone = milestones.find("persistence")
+
+        def failure(self, row, seeds, *options):
+            calls.append(options)
+            return None if survives_reset or "--fresh" in options else node_marks.Failure([])
+
+    mark = node_marks._tested(Recorder(), range(1, 2))
+    assert (mark.points, mark.concern) == (100, "")
+    assert calls == [("--ignore-state", "--fresh")] * 2 + [()] + [("--fresh",)] * (
+        not survives_reset
+    )
 
 
 def test_a_broken_compiler_does_not_give_a_student_zero(tmp_path, box, monkeypatch):

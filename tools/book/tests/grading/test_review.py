@@ -148,6 +148,7 @@ def test_every_mark_in_a_class_of_200_is_right_or_listed(tmp_path, seed):
     points = graded(tmp_path, tmp_path / "sheet.csv")
     uploaded, review = table(tmp_path, "moodle.csv"), table(tmp_path, "review.csv")
     listed = {row["submission"] for row in review if row["mark"] == "withheld"}
+    assert points.pop("stray") == ""
     assert len(points) == 200 and 50 < len(listed) < 150
     assert any("stray.rar" in row["problem"] for row in review)
     for each in students:

@@ -51,6 +51,18 @@ def test_a_program_sees_only_the_system_directories(box):
     assert done.output == "True\n"
 
 
+def test_the_proc_of_a_build_shows_no_other_process_and_no_variable(box):
+    if not box.works(has_proc=True):
+        pytest.skip("this system does not let a sandbox mount /proc")
+    script = f"echo /proc/[0-9]*; cat /proc/*/environ; test -e /proc/1/root{ROOT}/book && echo sees"
+    for each in (box, sandbox.Sandbox(True)):  # as root, and as an ordinary user
+        if each.works():
+            command = [*each.command([], "/", has_proc=True), "sh", "-c", script]
+            output = process.run(command, env={"SEEDS": "90210"}).output
+            assert output.startswith("/proc/1 /proc/2\n")
+            assert "90210" not in output and "sees" not in output
+
+
 @pytest.mark.parametrize(
     "program, message",
     [

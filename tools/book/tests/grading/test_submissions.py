@@ -2,14 +2,16 @@
 
 import os
 import stat
+import tarfile
 import zipfile
 
 import pytest
 
 from book.exercises import workspace
-from book.grading import copies, submissions
+from book.grading import archives, copies, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
+from book.tests.project.design.generated_class import hand_in
 
 CODE = "code/base/check.cpp"
 
@@ -111,17 +113,70 @@ def test_a_zip_writes_nothing_outside_itself(exercises, tmp_path):
         with pytest.raises(
             InvalidSubmission, match="contains a path that leads outside the archive"
         ):
-            submissions.unpack(file, tmp_path / "inside")
+            archives.unpack(file, tmp_path / "inside")
     with zipfile.ZipFile(tmp_path / "link.zip", "w") as archive:
         archive.writestr(_entry(f"{hunt.id}/code", stat.S_IFLNK), "/etc")
         archive.writestr(f"{hunt.id}/answer.txt", "x")
-    submissions.unpack(tmp_path / "link.zip", tmp_path / "inside")
+    archives.unpack(tmp_path / "link.zip", tmp_path / "inside")
     with pytest.raises(InvalidSubmission, match="say-why/code is a symbolic link"):
         submissions.files(hunt, tmp_path / "inside")
 
 
-def test_archives_are_found_whatever_their_names_look_like(tmp_path):
-    for name in ("Ben.ZIP", "anna.zip", "cem.tar.gz"):
-        (tmp_path / name).write_bytes(b"")
-    assert [found.name for found in submissions.find(tmp_path)] == ["Ben", "anna"]
-    assert submissions.stray_files(tmp_path) == ["cem.tar.gz"]
+@pytest.mark.parametrize("suffix", ["zip", "tar", "tgz", "tar.gz", "tar.bz2", "tar.xz"])
+def test_every_archive_format_has_the_same_limits(tmp_path, monkeypatch, suffix):
+    monkeypatch.setattr(archives, "MAX_FILES", 20)
+    monkeypatch.setattr(archives, "MAX_TOTAL_BYTES", 1000)
+    file = tmp_path / f"anna.{suffix}"
+    for files, message in (
+        ({"a/../../out": ""}, "leads outside"),
+        ({"..\\out": ""}, "leads outside"),
+        ({str(tmp_path / "out"): ""}, "leads outside"),
+        ({str(number): "" for number in range(21)}, "too many files"),
+        ({"a": "x" * 501, "b": "x" * 500}, "too large"),
+    ):
+        hand_in(file, files)
+        with pytest.raises(InvalidSubmission, match=message):
+            archives.unpack(file, tmp_path / "in")
+    hand_in(file, {"./a/b": "text", "c": ""})
+    archives.unpack(file.rename(tmp_path / "renamed.zip"), tmp_path / "in")
+    assert (tmp_path / "in/a/b").read_text() == "text" and not (tmp_path / "out").exists()
+    file.write_bytes((tmp_path / "renamed.zip").read_bytes()[:-30][:1024])
+    with pytest.raises(InvalidSubmission, match="can't be unpacked"):
+        archives.unpack(file, tmp_path / "in")
+
+
+def test_a_tar_files_headers_count_towards_its_size(tmp_path, monkeypatch):
+    monkeypatch.setattr(archives, "MAX_FILES", 20)
+    monkeypatch.setattr(archives, "MAX_TOTAL_BYTES", 1000)
+    hand_in(tmp_path / "anna.tgz", {"x" * 100_000: ""})
+    with pytest.raises(InvalidSubmission, match="too large"):
+        archives.unpack(tmp_path / "anna.tgz", tmp_path / "in")
+
+
+@pytest.mark.parametrize("kind", [tarfile.SYMTYPE, tarfile.LNKTYPE, tarfile.FIFOTYPE])
+def test_a_special_file_in_a_tar_file_leads_nowhere(tmp_path, kind):
+    (tmp_path / "secret").write_text("seeds")
+    member = tarfile.TarInfo("link")
+    member.type, member.linkname = kind, str(tmp_path / "secret")
+    with tarfile.open(tmp_path / "anna.tar", "w") as archive:
+        archive.addfile(member)
+    archives.unpack(tmp_path / "anna.tar", tmp_path / "in")
+    assert (tmp_path / "in/link").is_symlink() and not (tmp_path / "in/link").exists()
+
+
+def test_every_student_has_one_submission_whatever_they_upload(tmp_path):
+    attempt = "Raft_fay_attempt_2026-11-02-21-30-00"
+    expected = {
+        "Ben": ["Ben.ZIP"],
+        "cem": ["cem.tar.gz"],
+        "d.lee": ["d.lee.tar-1.gz"],
+        "eva": ["eva.rar"],
+        f"{attempt}_raft": [f"{attempt}_raft.zip", f"{attempt}.txt"],
+        "gil_LATE_123": ["gil_LATE_123_7001_glue.py", "gil_LATE_123_7002_node-1.py"],
+        "raft_2026_1102_hal": ["raft_2026_1102_hal.zip"],
+        "raft_2026_1102_ida": ["raft_2026_1102_ida.zip"],
+    }
+    hand_in(tmp_path, {name: "" for names in (*expected.values(), ["times.csv"]) for name in names})
+    found = {it.name: [path.name for path in it.uploads] for it in submissions.find(tmp_path)}
+    assert found == expected
+    assert submissions.stray_files(tmp_path) == ["times.csv"]

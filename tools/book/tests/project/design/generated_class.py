@@ -1,8 +1,10 @@
 """Generates 30 submissions for the milestone `persistence`, with realistic bugs and packaging
 mistakes."""
 
+import io
 import os
 import subprocess
+import tarfile
 import unicodedata
 import zipfile
 
@@ -109,7 +111,7 @@ def in_python():
         "py claims less": (30, edited(raft, name, '["persistence", ', "[")),
         "py hoards": (30, edited(raft, name, MAIN, UNSYNCED_STORE + MAIN)),
         "py hangs": (REVIEW, edited(raft, name, MAIN, "import time; time.sleep(999)" + MAIN)),
-        "py syntax": (0, edited(raft, name, "class Node:", "class Node")),
+        "py syntax": (REVIEW, edited(raft, name, "class Node:", "class Node")),
         "py refuses and lies": (0, edited(refusing, name, "= []", '= ["persistence"]')),
         "py false reports": (REVIEW, edited(raft, name, REPORT, leader)),
         "py two versions": (REVIEW, inside("a", starter("python")) | inside("b", refusing)),
@@ -134,7 +136,7 @@ def in_go():
         "李雷.zip": (100, inside("作业/raft", crlf(raft) | {"raft": MACH_O})),
         "go no sync": (30, edited(raft, name, "n.host.Sync()", "")),
         "go hangs": (REVIEW, hanging),
-        "go syntax": (0, edited(raft, name, "func NewNode", "fun NewNode")),
+        "go syntax": (REVIEW, edited(raft, name, "func NewNode", "fun NewNode")),
         "go lies": (0, false_reports),
         "go starter": (0, starter("go")),
     }
@@ -150,7 +152,7 @@ def in_java():
         "José O'Neil.zip": (100, inside("p/src/main/java/edu/raft", crlf(packaged)) | MACOS_FILES),
         "java no sync": (30, edited(raft, name, "host.sync();", "")),
         "java hangs": (REVIEW, edited(raft, name, "Host.serve", sleep)),
-        "java syntax": (0, edited(raft, name, "term++;", "term++")),
+        "java syntax": (REVIEW, edited(raft, name, "term++;", "term++")),
         "java lies": (0, edited(raft, name, refusal, "host.reply(request, execute(request));")),
         "java starter": (0, starter("java")),
     }
@@ -171,14 +173,14 @@ def in_cpp(raft):
         "Åsa_7_assignsubmission_file_": (100, {"raft.zip": inside("raft", crlf(raft) | stale)}),
         "cpp no sync": (30, edited(raft, "raft.cpp", "host.sync();", "")),
         "cpp hangs": (REVIEW, alone),
-        "cpp syntax": (0, edited(alone, "raft.cpp", "pause();", "pause()")),
+        "cpp syntax": (REVIEW, edited(alone, "raft.cpp", "pause();", "pause()")),
         "cpp refuses and lies": (0, false_reports),
-        "cpp crashes": (0, edited(alone, "raft.cpp", "pause();", "__builtin_trap();")),
+        "cpp crashes": (REVIEW, edited(alone, "raft.cpp", "pause();", "__builtin_trap();")),
     }
 
 
 def hand_in(path, files):
-    """Writes a folder or a zip file. A value that is a dictionary becomes a nested upload."""
+    """Writes a folder or an archive. A value that is a dictionary becomes a nested upload."""
     path.parent.mkdir(parents=True, exist_ok=True)
     if not isinstance(files, dict):
         path.write_bytes(files if isinstance(files, bytes) else files.encode())
@@ -186,6 +188,13 @@ def hand_in(path, files):
         with zipfile.ZipFile(path, "w") as archive:
             for name, data in files.items():
                 archive.writestr(name, data)
+    elif ".tar" in path.name or path.suffix == ".tgz":
+        compression = {".tar": "", ".tgz": "gz"}.get(path.suffix, path.suffix[1:])
+        with tarfile.open(path, f"w:{compression}") as archive:
+            for name, text in files.items():
+                data, member = text.encode(), tarfile.TarInfo(name)
+                member.size = len(data)
+                archive.addfile(member, io.BytesIO(data))
     else:
         for name, data in files.items():
             hand_in(path / name, data)
