@@ -65,6 +65,8 @@ def likeliest(project: Project, lines: list[str]) -> tuple[str, str]:
     """Returns the line that best explains the failure, and a remedy."""
     if found := known(project, lines):
         return found
+    if "to standard output" in lines[-1]:
+        return lines[-1], f"send that output to standard error {AGAIN}, or enter the mark by hand"
     if (at := first_error(lines)) is None:
         line = " ".join(lines[-3:])
     else:

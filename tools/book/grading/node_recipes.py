@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Callable
+from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -144,14 +145,19 @@ def _java(project: Project, run: Run) -> Start:
     return Start(["java", *JVM, *libraries, main], guess)
 
 
-def _python(project: Project, _: Run) -> Start:
+def _python(project: Project, run: Run) -> Start:
     scripts = [path for path in project.named(".py") if "/" not in path]
     mains = [path for path in scripts if b"__main__" in project.files[path] and not is_test(path)]
     main, guess = "node.py", ""
     if main not in scripts:
         main, guess = _choose(mains or scripts, "its top folder has no Python file")
     python = f"./{project.environment}/bin/python3" if project.environment else "python3"
-    return Start([python, f"./{main}"], guess)
+    # A mark takes hundreds of starts, which cannot cache bytecode in the read-only folder. Python
+    # uses the main file's bytecode only with -m. An unused file may have a syntax error.
+    with suppress(BuildError):
+        run("python3", "-I", "-m", "compileall", "-qq", "-x", re.escape(LIBRARIES), ".")
+    is_module = main == "node.py" and "node/__init__.py" not in project.files
+    return Start([python, *(["-m", "node"] if is_module else [f"./{main}"])], guess)
 
 
 RECIPES: dict[str, Callable[[Project, Run], Start]] = {

@@ -28,6 +28,10 @@ GENERATED_FILES = (".o", ".gch", ".class", ".pyc", ".exe")
 PROGRAMS = (b"\x7fELF", b"\xcf\xfa\xed\xfe", b"\xca\xfe\xba\xbe")
 LAYOUTS = "a node.py, Makefile, CMakeLists.txt, go.mod, Cargo.toml, run.sh or Java files"
 TEST_PATH = re.compile(r"(^|[/_-])(?i:(unit)?tests?|testdata)($|[/_.-])|Tests?\.java$")
+# A run.sh that only calls `cargo run`, which cannot work in a node's read-only folder.
+CARGO_RUN = re.compile(
+    rb"(((#|cd |set ).*|\r)?\n)*(exec )?cargo run( -q| --quiet| --release| --offline)*\s*"
+)
 VENDOR = "vendor"  # cargo verifies the checksum of every file in this folder
 LIBRARY_FOLDERS = (VENDOR, "third_party", "external")
 LIBRARIES = ".libraries"  # the folder in which the build finds `Project.libraries`
@@ -113,7 +117,8 @@ def _kinds(folder: Path) -> list[str]:
     names = _names(folder)
     # A script that calls raftcheck is the student's own test, and does not start a node.
     if RUN in names and b"raftcheck --" not in _start(folder / RUN):
-        return ["scripts"]
+        is_cargo = CARGO in names and CARGO_RUN.fullmatch(_start(folder / RUN))
+        return ["cargo" if is_cargo else "scripts"]
     makefile = next((folder / name for name in MAKEFILES if name in names), None)
     if makefile and CMAKE in names and b"cmake" in _start(makefile):
         makefile = None  # it only calls CMake

@@ -92,6 +92,7 @@ def test_the_course_on_the_teachers_page_can_be_read(tmp_path):
         ),
         ({CMAKE: "", "a.cpp": "", "Makefile": "# CMAKE generated file"}, [("cmake", ".", False)]),
         ({CMAKE: "", f"v2/{CMAKE}": ""}, [("cmake", ".", False), ("cmake", "v2", False)]),
+        ({"Cargo.toml": "", "run.sh": "#!/bin/sh\ncargo run -q\n"}, [("cargo", ".", False)]),
         ({"main.py": ""}, [("python", ".", True)]),
         ({"evening/store/raft.cpp": "", "._node.py": ""}, []),
     ],

@@ -21,9 +21,9 @@ JAVA = edited(
     correct("java"), "Node.java", 'Json.of("type", "error", "code", 11)', "execute(request)"
 )
 # The programs in C and Rust start the Python node, because they then compile in a moment.
-WRAPPED = {"glue.py": PYTHON["glue.py"], "store.py": PYTHON["node.py"]}
-C = '#include <unistd.h>\nint main() { execlp("python3", "python3", "store.py", (char*)0); }\n'
-RUST = 'fn main() { std::process::Command::new("python3").arg("store.py").status().unwrap(); }'
+WRAPPED = {"glue.py": PYTHON["glue.py"], "store": PYTHON["node.py"]}
+C = '#include <unistd.h>\nint main() { execlp("python3", "python3", "store", (char*)0); }\n'
+RUST = 'fn main() { std::process::Command::new("python3").arg("store").status().unwrap(); }'
 ENVIRONMENT = {
     "env/pyvenv.cfg": "home = /opt/homebrew/bin\n",
     "env/bin/activate": "export PATH=/Users/anna/env/bin\n",
@@ -80,6 +80,7 @@ WITHHELD = {
     "later import": (on_request("os.future()"), "no attribute 'future'", "newer language"),
     "library": (starting_with("import graphs"), "No module named 'graphs'", "install it"),
     "log file": (starting_with("open('raft.log', 'w')"), "raft.log", "only to /tmp"),
+    "banner": (starting_with("print('hello')"), "hello", "to standard error"),
     "silent exit": ({"node.py": ""}, "exited with status 0", "by hand"),
     "silent build": ({"run.sh": "", "build.sh": "exit 3"}, "status 3", "by hand"),
     "dropped": (
