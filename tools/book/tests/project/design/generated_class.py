@@ -52,7 +52,7 @@ Host.load = lambda host, key, default: (
 )
 """
 MAIN = '\nif __name__ == "__main__":'
-REPORT = '{"role": self.role, "term": self.term, "log": terms, "commit": self.commit}'
+REPORT = '{"role": self.role, "term": self.term, "commit": self.commit, **log}'
 
 
 def edited(files, name, old, new):
