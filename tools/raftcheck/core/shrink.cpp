@@ -20,6 +20,10 @@ using Events = std::vector<Event>;
 // The budget is counted in steps, not in seconds, so the result is the same everywhere.
 constexpr std::uint64_t kMaxShrinkSteps = 200'000;
 constexpr std::uint64_t kStepsPerProcessStart = 50;
+// A run with a long log has slow steps, and would use up any budget, because it cannot
+// become shorter than one compaction.
+constexpr std::size_t kMinLongRunEvents = 3'000;
+constexpr std::uint64_t kMaxLongRunShrinkSteps = 40'000;
 // A stuck leader sends all its unacknowledged entries again and again.
 constexpr std::uint64_t kCostOfStuckStep = 10;
 // A stuck cluster takes long to fail, so the search waits less than the rule allows.
@@ -33,6 +37,8 @@ class Shrinker {
 
   Failure run() {
     const Failure original = best_;
+    if (events().size() >= kMinLongRunEvents)
+      spent_ = kMaxShrinkSteps - kMaxLongRunShrinkSteps;
     if (!attempt(events())) return original;
     if (best_.schedule.ending != Ending::None) attempt({});
     mergeTicks(core::allOf(kMaxNodes));
