@@ -126,11 +126,4 @@ export const rooms = ({ states, description, ident }) =>
     description,
     `${ident}-w`,
     "rooms-wide",
-  )}${drawing(
-    narrow(states),
-    350,
-    404,
-    description,
-    `${ident}-n`,
-    "rooms-narrow",
-  )}</div>`;
+  )}${drawing(narrow(states), 350, 404, description, `${ident}-n`, "rooms-narrow")}</div>`;

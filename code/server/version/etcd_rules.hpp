@@ -81,7 +81,7 @@ class EtcdRules {
   std::map<raft::NodeId, raft::Index> removedAt_ RAFT_GUARDED_BY(lock_);
   int dropsInARow_ RAFT_GUARDED_BY(lock_) = 0;
   std::optional<raft::Index> heldBack_ RAFT_GUARDED_BY(lock_);  // as last logged
-  csp::TimePoint pausedUntil_ RAFT_GUARDED_BY(lock_);  // see askAllPeers
+  csp::TimePoint pausedUntil_ RAFT_GUARDED_BY(lock_);           // see askAllPeers
 };
 
 }  // namespace server
