@@ -66,6 +66,8 @@ class Failure:
             yield "Messages whose arrival is not listed were lost or are still on their way."
         if re.search("[₀-₉]", str([self.events, self.trace["failure"]])):
             yield "A name such as B₂ stands for an entry of term 2 that holds request B."
+        if "□" in str([self.events, self.trace["failure"]]):
+            yield "□ is an entry without a client's request. Logs are shown from index 1 on."
 
     def save(self, folder: Path) -> None:
         """Writes the page that plays the run, and the inputs for a debugger."""

@@ -21,15 +21,15 @@ export const RULES = {
     N_("A client gets the result of executing its request once, after the requests before it."),
   ),
   read: rule(
-    ["execute"],
+    ["execute", "onRequest"],
     N_("Read returns Ok with the key's value, or NoSuchKey, and changes nothing."),
   ),
   write: rule(
-    ["execute"],
+    ["execute", "onRequest"],
     N_("Write sets the key to the value and returns Ok. Every later Read returns that value."),
   ),
   cas: rule(
-    ["execute"],
+    ["execute", "onRequest"],
     N_(
       "Cas sets the key only if the key holds the expected value. Otherwise it changes nothing, and returns Mismatch, or NoSuchKey for a missing key.",
     ),
@@ -95,7 +95,7 @@ export const RULES = {
     N_("Reply to every RequestVote, whether or not you grant the vote."),
   ),
   grant: rule(
-    ["onRequestVote"],
+    ["onRequestVote", "updateTerm"],
     N_(
       "Grant the vote if the request is from the current term, and votedFor is kNobody or already this candidate. Refuse a request from an older term.",
     ),

@@ -103,6 +103,12 @@ const REPLICATION = [
     `elect n0 n1, write n0 1 7, elect n1 n2, deliver n0 n2, write n1 1 8, copy n1 n2,
     elect n2 n1, copy n2 n0`,
   ),
+  // A repeated rejection takes the leader too far back, so the conflict follows a shared entry.
+  run(
+    3,
+    `elect n0 n1, write n0 1 6, copy n0 n1, write n0 1 7, elect n1 n2, write n1 1 8, copy n1 n2,
+    elect n2 n1, deliver n2 n0, hold n0 n2, release, release, copy n2 n0`,
+  ),
   // The conflicting entry has a higher term than the leader's.
   run(
     3,
