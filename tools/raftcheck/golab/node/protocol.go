@@ -99,6 +99,9 @@ func (f fields) number(name string) int64 {
 
 func (f fields) data(name string) []byte {
 	value, _ := base64.StdEncoding.DecodeString(f.text(name))
+	if len(value) == 0 {
+		return nil // a Raft may compare what it reads from a new Persister with nil
+	}
 	return value
 }
 

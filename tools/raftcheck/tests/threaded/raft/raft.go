@@ -58,7 +58,9 @@ func Make(ends []*labrpc.ClientEnd, id int, disk *Persister, out chan ApplyMsg) 
 	}
 	delete(m.peers, id)
 	m.State = State{Vote: -1, Log: []Entry{{}}, Image: disk.ReadSnapshot()}
-	json.Unmarshal(disk.ReadRaftState(), &m.State)
+	if state := disk.ReadRaftState(); state != nil && json.Unmarshal(state, &m.State) != nil {
+		panic("the saved state is damaged")
+	}
 	m.changed = sync.NewCond(&m.mutex)
 	m.timer = time.AfterFunc(electionTimeout(), m.onTimer)
 	go m.deliver(out, m.Base)
