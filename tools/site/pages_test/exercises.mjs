@@ -370,7 +370,7 @@ async function carried(open) {
   const zips = there.page.locator("raft-work");
   await mine.write("mine\n");
   const [text, zip] = [
-    await saved("Save", mine.article),
+    await saved("Download", mine.article),
     await saved("Save all as a zip", here.page.locator("raft-work")),
   ];
   await theirs.write("theirs\n");
@@ -378,11 +378,11 @@ async function carried(open) {
   const [now, mark] = [await theirs.text.inputValue(), await theirs.mark()];
   await theirs.article.getByRole("button", { name: "Restore my text" }).click();
   const back = await theirs.text.inputValue();
-  await opens("Open", theirs.article, text);
+  await opens("Open a file", theirs.article, text);
   const again = await theirs.text.inputValue();
   const wrongText = { name: "photo.txt", buffer: Buffer.from([0xff, 0xd8]) };
   const refused = [
-    await opens("Open", theirs.article, wrongText),
+    await opens("Open a file", theirs.article, wrongText),
     await opens("Open a zip", zips, { ...text, name: "no.zip" }),
   ].join(" / ");
   const after = await theirs.text.inputValue();

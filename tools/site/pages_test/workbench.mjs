@@ -45,7 +45,7 @@ const entries = (page) => page.evaluate((key) => JSON.parse(localStorage[key]).e
 const focused = (page) => page.evaluate(() => document.activeElement.textContent);
 
 async function editorText(page) {
-  const [download] = await Promise.all([page.waitForEvent("download"), press(page, /^Save$/)]);
+  const [download] = await Promise.all([page.waitForEvent("download"), press(page, /^Download$/)]);
   return readFileSync(await download.path(), "utf8");
 }
 
@@ -95,6 +95,23 @@ await asReader("the keyboard leads from a rule to the editor and back", async (p
   await page.locator(".sidebar-tree").waitFor();
   await press(page, "Show the editor beside the text");
   await page.locator(".pane .cm-focused").waitFor();
+});
+
+await asReader("the sidebar lists step 1, and a link opens the other languages", async (page) => {
+  await open(page, "elections");
+  await press(page, "Close");
+  await page.locator(".sidebar-tree").getByText("Step 1:").click();
+  await page.locator(":target > h2", { hasText: "Step 1:" }).waitFor();
+  const notes = page.locator("#in-python-or-go p").first();
+  assert.equal(await notes.isVisible(), false);
+  await page.goto(`${root}docs/evening/store.html#in-python-or-go`);
+  await notes.waitFor();
+});
+
+await asReader("loading the compiler does not replace a message", async (page) => {
+  await open(page, "store");
+  await page.getByText("Put these functions into my file").dispatchEvent("click");
+  assert.match(await page.locator(".ex-outcome").innerText(), /The solution is in the editor/);
 });
 
 await asReader("at 390 px, a rule opens the editor below it", async (page) => {

@@ -41,6 +41,7 @@ class Boxed(SphinxDirective):
 
 class Fold(Boxed):
     required_arguments, optional_arguments = 1, 0
+    option_spec = {"anchor": nodes.make_id}
 
     def run(self):
         return [
@@ -49,6 +50,7 @@ class Fold(Boxed):
                 make("summary", *self.title()),
                 make("div", *self.body(), class_="folded"),
                 class_="fold",
+                id=self.options.get("anchor"),
             )
         ]
 

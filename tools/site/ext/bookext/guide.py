@@ -28,6 +28,8 @@ from weave.sphinx_ext import base
 from weave.story import STORY, load
 
 OUTLINE = "outline.js"
+FIRST_STEP = "step-1-a-store-on-one-node"
+TUTORIAL_LIST = re.compile(r'href="([^"]+)" data-page="docs/evening/store".*?<ul>')
 SIDEBAR_LINK = re.compile(r'<a class="reference internal" href="([^"#]+)\.html"')
 
 
@@ -107,12 +109,20 @@ def labelled(tree: str, folder: str) -> str:
     return SIDEBAR_LINK.sub(label, tree)
 
 
+def with_first_step(tree: str) -> str:
+    """Lists the tutorial's step 1, which is a section of the page above the other steps."""
+    title = _("Step 1: A store on one node")
+    link = rf'<a class="reference internal first-step" href="\1#{FIRST_STEP}">{title}</a>'
+    return TUTORIAL_LIST.sub(rf'\g<0><li class="toctree-l2">{link}</li>', tree)
+
+
 def _on_page_context(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
     """Labels the sidebar's links, and passes the routes to the page template."""
     if tree := context.get("furo_navigation_tree"):
-        context["furo_navigation_tree"] = labelled(tree, posixpath.dirname(pagename))
+        tree = labelled(tree, posixpath.dirname(pagename))
+        context["furo_navigation_tree"] = with_first_step(tree)
     all_routes = _routes()
     context["routes"] = [(route.name, _(route.title)) for route in all_routes]
     context["is_on_a_route"] = any(pagename in route.pages for route in all_routes)

@@ -79,12 +79,13 @@
       const own = count(exercises[name] ?? [], (id) => solved.has(id));
       const words = own.total === 1 ? _("✓ solved") : _("{done} of {total} exercises", own);
       if (own.done) marks.push(span("progress-count", words));
-      const old = all(".finished-mark, .progress-count", link);
+      const marked = link.parentElement.querySelector(".first-step") ?? link;
+      const old = all(".finished-mark, .progress-count", marked);
       // Replacing an unchanged mark between the press and the release would swallow a click.
       if (old.map((mark) => mark.outerHTML).join() === marks.map((mark) => mark.outerHTML).join())
         continue;
       for (const mark of old) mark.remove();
-      link.append(...marks);
+      marked.append(...marks);
     }
   }
 

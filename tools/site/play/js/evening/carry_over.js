@@ -67,6 +67,7 @@ export class CarryOver {
       isUnfinished && _("Step {number} has not passed its check.", origin),
       filled.length &&
         _("The book supplies the functions that you skipped: {names}.", { names: listed(filled) }),
+      filled.length && _("Your own file is still in step {number}.", origin),
     );
     const useBooks = button(_("Use the book's file"), () => {
       this.replace(this.starter[SOURCE], _("Your own file is still in step {number}.", origin));

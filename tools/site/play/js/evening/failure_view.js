@@ -1,5 +1,6 @@
 // Shows why a check of the tutorial failed: the explanation, and the run at its failing event.
 
+import { _ } from "../../../../drawing/language.js";
 import { TracePlayer } from "../animation/player.js";
 import { make } from "../dom.js";
 import { eventsOf } from "./retell.js";
@@ -20,12 +21,16 @@ export function showFailure(box, trace) {
     else player.list.before(...notes);
   });
   player.list.closest("details").open = true;
+  const message = events.at(-1).received;
+  const [text] = FIRST_LINES.exec(events.at(-1).printed);
   box.replaceChildren(
     paragraph("bench-title ex-bad", `✗ ${trace.title}`),
     paragraph("bench-detail", detail),
     paragraph("bench-advice", statement),
     paragraph("bench-advice", advice),
-    ...note("is-printed", FIRST_LINES.exec(events.at(-1).printed)[0]),
+    ...note("", message && _("Received: {message}", { message })),
+    text && paragraph("bench-advice", _("In the last event, your code printed:")),
+    ...note("is-printed", text),
     player.element,
   );
   player.go(player.run.last.number);

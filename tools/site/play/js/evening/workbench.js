@@ -55,7 +55,8 @@ export class Workbench {
       if (scrollY > 0) done();
       for (const sign of SIGNS_OF_READING) addEventListener(sign, done, { once: true });
     });
-    this.panel.prepare();
+    // The scroll to a result also gets here, and the progress must not replace that result.
+    if (!this.panel.report.outcome.textContent) this.panel.prepare();
   }
 
   #addEditor(CodeEditor) {

@@ -52,7 +52,7 @@ export class Panel {
       );
     card.wrote(this.editor.files);
     if (card.isUnsaved)
-      this.#notify(_("This browser cannot store your text. Press “Save” before you leave."));
+      this.#notify(_("This browser cannot store your text. Press “Download” before you leave."));
     this.back.hidden = !card.others.length;
     this.onChange?.();
   }
@@ -81,11 +81,11 @@ export class Panel {
     this.again = button(_("Start again"), () => this.#reset(), { class: "ex-quiet" });
     this.back = button(_("Restore my text"), () => this.#putBack(), { class: "ex-quiet" });
     this.back.hidden = !this.card.others.length;
-    const save = button(_("Save"), () => this.#save(), {
+    const save = button(_("Download"), () => this.#save(), {
       class: "ex-quiet",
       title: _("Save this text as a file"),
     });
-    const open = button(_("Open"), () => this.#open(), {
+    const open = button(_("Open a file"), () => this.#open(), {
       class: "ex-quiet",
       title: _("Open a file here"),
     });
@@ -96,6 +96,7 @@ export class Panel {
   /** Fetches what the referee needs, once, and shows how far that is. */
   prepare() {
     return this.#underWay(async (progress, stopped) => {
+      progress({ step: _("Getting ready") });
       await this.#prepared(progress);
       if (!stopped()) this.report.show(_("Ready when you are."));
     });
