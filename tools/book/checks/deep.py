@@ -22,6 +22,7 @@ from book.checks import (
     exam,
     exploration,
     first_checks,
+    handouts,
     flag_values,
     incidents,
     insertion,
@@ -483,6 +484,13 @@ def _beside_etcd() -> list[Check]:
             porcupine.check,
             TREE + WEAVE + ("tools/book/lab/conformance",),
             needs=(LAST_BUILD,),
+        ),
+        _deep(
+            "handouts",
+            "no sheet of a syllabus contains its own answers or those of a later sheet",
+            handouts.check,
+            BOOK + ("tools/book/grading", "tools/book/teaching"),
+            depth=Depth.ALL,
         ),
         _deep(
             "slides",

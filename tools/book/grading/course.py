@@ -28,10 +28,15 @@ from weave.errors import WeaveError, did_you_mean
 NUMBER = (int, float)
 # The default number of hints in a handout. It omits the last hint, which is nearly the answer.
 HINTS = 2
-LIST_DESCRIPTIONS = {"chapters": "a list of names", "earlier": "a list of files"}
+LIST_DESCRIPTIONS = {
+    "chapters": "a list of names",
+    "later": "a list of exercises",
+    "earlier": "a list of files",
+}
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
     "chapters": (list,),
+    "later": (list,),
     "seed": (int,),
     "variants": (int,),
     "hints": (int,),
@@ -124,6 +129,7 @@ class Course:
     earlier: tuple[Sheet, ...] = ()
     concerns: tuple[Concern, ...] = ()  # problems with the hidden tests
     variants: int = 1  # the version of the rules by which the seed varies exercises
+    later: tuple[Exercise, ...] = ()  # of other sheets; the handout withholds their answers too
 
     def days_late(self, name: str, item: Item) -> int:
         """Returns the number of days that have begun since the item was due."""
@@ -175,7 +181,8 @@ def load(
         if submitted_at is None
         else times.from_platform(submitted_at, _zone(file, data))
     )
-    if data.get("seed"):
+    unvaried = (f"{model.EVENING}/", f"{milestones.KIND}/")
+    if data.get("seed") and not all(t["id"].startswith(unvaried) for t in data["exercise"]):
         install.ensure("exercise")  # making a variant runs its scenario
     everything = model.load_all()
     items = tuple(_item(file, table, data, everything) for table in data["exercise"])
@@ -197,7 +204,15 @@ def load(
         _earlier(file, data) if submitted_at is None else (),
         concerns=review.hidden_test_concerns(file, data, [item.papers for item in items]),
         variants=data.get("variants", 1),
+        later=tuple(each for each in _later(file, data, everything) if each.id not in ids),
     )
+
+
+def _later(file: Path, data: dict[str, Any], everything: list[Exercise]) -> list[Exercise]:
+    try:
+        return [model.find(str(name), everything) for name in data.get("later", [])]
+    except Refusal as refusal:
+        raise Refusal(f"{shown(file)}: `later`: {refusal.message}", refusal.remedy) from None
 
 
 def _read(file: Path) -> dict[str, Any]:

@@ -20,10 +20,10 @@ from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import assistants, grades, solutions, workspace
+from book.exercises import assistants, grades, solutions, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
-from book.grading import kit, lateness, node_toolchains, variant, workflow
+from book.grading import kit, lateness, node_toolchains, origin, variant, workflow
 from book.grading.at_home import PORTABLE_COMPILER
 from book.grading.course import Course, Item
 from book.setup import install
@@ -65,7 +65,7 @@ def write(
         )
     for concern in course.concerns:
         terminal.warn(str(concern))
-    install.ensure("handout")
+    install.ensure("handout" if any(item.is_of_chapter for item in course.items) else "text")
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
         staging = Path(scratch) / "staging"
@@ -77,8 +77,7 @@ def write(
                 else:
                     workspace.write(staging / item.exercise.id, {workspace.BRIEF: _brief(item)})
             _write_top_level_files(course, staging)
-        if course.chapters or any(item.milestone for item in course.items):
-            build_pages(file, course.chapters, staging / PAGES)
+        build_pages(file, course.chapters, staging / PAGES)
         _reject_leaked_answers(course, staging)
         if directory.exists():
             directory.rmdir()
@@ -119,9 +118,11 @@ def _brief(item: Item) -> str:
     return (
         f"{exercise.id}: {exercise.title}\n\n"
         f'This is step {exercise.step} of the tutorial "Raft in an evening".\n'
-        "Solve it on the book's site, or run these commands in a clone of the book:\n\n"
+        f"Its rules are in {PAGES}/{steps.page_of(exercise)}.html.\n"
+        "Get the book as README.md describes, and run these commands in its folder:\n\n"
         f"    ./book start {exercise.id}\n    ./book check {exercise.id}\n\n"
-        'Submit the file that "Save all as a zip" or ./book export writes.\n'
+        "Submit the zip file that ./book export writes. Each step is graded from its own\n"
+        "file, so the last step's raft.cpp alone does not earn the earlier steps' points.\n"
     )
 
 
@@ -140,6 +141,7 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
         "@TITLE@": course.title or "Exercises",
         "@EXERCISES@\n": rows,
         "@LATE@\n": lateness.rules(course),
+        "@BOOK@\n": origin.instructions(),
         "@PACKAGES@": f"{_compiler_package()} {PACKAGES}",
         "@CODE_NAME@": _code_name(),
         "@SYSTEM@": SYSTEMS[_code_name()],
@@ -155,7 +157,7 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
         if not checked:  # the rest of the template is about ./check
             if name != "README.md":
                 continue
-            text = "# @TITLE@\n\n@EXERCISES@\n\n@LATE@\n"
+            text = "# @TITLE@\n\n@EXERCISES@\n\n@LATE@\n@BOOK@\n"
         for placeholder, value in values.items():
             if name.endswith(".json"):
                 value = json.dumps(value, ensure_ascii=False)[1:-1]
@@ -201,32 +203,38 @@ def _reject_leaked_answers(course: Course, staging: Path) -> None:
         for path in sorted(staging.rglob("*"))
         if path.is_file() and path.suffix not in COMPILED
     }
-    for item in (item for item in course.items if item.is_of_chapter):
-        hints = [plain(hint.replace("`", "")) for hint in item.exercise.hints]
-        given = hints[: item.hints]
-        secret = [a for a in answers(item.exercise) if not any(a in hint for hint in given)]
-        for answer in [
-            *secret,
-            *(hint for hint in hints[item.hints :] if len(hint) >= MIN_ANSWER_LENGTH),
-        ]:
+    own = [(item.exercise, item.hints) for item in course.items if not item.milestone]
+    for exercise, count in (*own, *((exercise, 0) for exercise in course.later)):
+        hints = [plain(hint.replace("`", "")) for hint in exercise.hints]
+        secret = [a for a in answers(exercise) if not any(a in hint for hint in hints[:count])]
+        remedy = "remove it from `later`"
+        if exercise not in course.later:
+            secret += [hint for hint in hints[count:] if len(hint) >= MIN_ANSWER_LENGTH]
+            remedy = "put these exercises in different assignments"
+        for answer in secret:
             for path, found in texts.items():
                 if any(answer in text for text in found):
                     raise Refusal(
-                        f"{path} contains the answer to {item.exercise.id}",
-                        "put these exercises in different assignments; nothing was written",
+                        f"{path} contains the answer to {exercise.id}",
+                        f"{remedy}; nothing was written",
                     )
 
 
 def reveals_answer(one: Exercise, other: Exercise) -> bool:
     """Returns whether the files that come with one exercise contain the answer to the other."""
+    found = supplied_text(one)
+    return any(answer in found for answer in answers(other))
+
+
+def supplied_text(one: Exercise) -> str:
+    """Returns the text of the files that come with an exercise, without whitespace."""
     texts = workspace.starter(one) | workspace.companions(one)
     if one.kind in ("fill", "hunt", "kill"):
         # If the student edits a header, the handout also has the sources that include it.
         kinds = (".hpp", ".cpp") if any(path.endswith(".hpp") for path in texts) else (".hpp",)
         tree = workspace.tree(one.stage).items()
         texts = {path: text for path, text in tree if path.endswith(kinds)} | texts
-    found = plain("".join(texts.values()))
-    return any(answer in found for answer in answers(other))
+    return plain("".join(texts.values()))
 
 
 def readings(path: Path) -> list[str]:
@@ -260,4 +268,4 @@ def answers(exercise: Exercise) -> Iterator[str]:
 
 
 def plain(text: str) -> str:
-    return re.sub(r"\s+", "", text)
+    return "".join(text.split())

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from itertools import count
 from pathlib import Path
 
@@ -10,7 +11,7 @@ from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.cpp.stage_trees import require_empty
-from book.exercises import model, workspace
+from book.exercises import model, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import handout
 from book.teaching import milestones, syllabus
@@ -25,6 +26,9 @@ variants = 2
 # zone = "Europe/Berlin"
 # late_loss = 20
 """
+COMBINED = "course.toml"
+POINTS_PER_HOUR = 60  # of a milestone; about what an hour of the chapters' exercises earns
+POINTS_PER_ANSWERED_HOUR = 20  # of a milestone that the tutorial's public solution passes
 PROJECT_RULES = "minutes = 40  # the autograder timeout to set in Gradescope\n"
 SECRET_SEEDS = '# seeds = "5001..5100"  # choose your own range, and keep it secret\n'
 
@@ -52,23 +56,37 @@ def files(name: str, plan: Syllabus) -> dict[str, str]:
     title = name.replace("-", " ").capitalize()
     everything = [each for each in model.load_all() if each.id not in plan.without]
     generated, numbers, graded = {}, count(1), []
+    weekly = [_sheets_of_week(row, everything) for row in plan.rows]
     for week, (row, due) in enumerate(zip(plan.rows, syllabus.due(plan.rows)), 1):
-        if steps := [each for each in everything if each.id in row.steps]:
-            number = next(numbers)
+        later = _exercises_of(weekly[week - 1 :])
+        for sheet in weekly[week - 1]:
+            number, later = next(numbers), later[len(sheet) :]
             heading = f"{title}: sheet {number}, week {week}"
-            generated[f"sheet-{number}.toml"] = _text(heading, (), steps)
-        for sheet in sheets([each for each in everything if each.chapter in row.chapters]):
-            number = next(numbers)
-            heading = f"{title}: sheet {number}, week {week}"
-            generated[f"sheet-{number}.toml"] = _text(heading, row.chapters, sheet)
+            # The tutorial's sheet has the week's chapters only if no other sheet has them.
+            has_chapters = not sheet[0].step or len(weekly[week - 1]) == 1
+            pages = (*row.chapters, *row.read) if has_chapters else ()
+            generated[f"sheet-{number}.toml"] = _text(heading, pages, sheet, later)
         for milestone in map(milestones.find, due):
             heading = f"{title}: milestone {milestone.name}, due after week {week}"
-            generated[f"project-{milestone.name}.toml"] = _text(heading, (), [milestone.exercise])
+            start = next(at for at, each in enumerate(plan.rows) if milestone.name in each.project)
+            generated[f"project-{milestone.name}.toml"] = _text(
+                heading, milestone.read, [milestone.exercise], _exercises_of(weekly[start:])
+            )
             graded += [] if milestone.criteria else [milestone.exercise]
     chapters = tuple(chapter for row in plan.rows for chapter in row.chapters)
     taught = {name for row in plan.rows for name in row.taught}
     exercises = [each for each in everything if {each.id, each.chapter} & taught]
-    return generated | {"course.toml": _text(title, chapters, exercises + graded)}
+    return generated | {COMBINED: _text(title, chapters, exercises + graded)}
+
+
+def _sheets_of_week(row: syllabus.Row, everything: list[Exercise]) -> list[list[Exercise]]:
+    tutorial = [each for each in everything if each.id in row.steps]
+    others = sheets([each for each in everything if each.chapter in row.chapters])
+    return [tutorial, *others] if tutorial else others
+
+
+def _exercises_of(weeks: list[list[list[Exercise]]]) -> list[Exercise]:
+    return [exercise for week in weeks for sheet in week for exercise in sheet]
 
 
 def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
@@ -94,12 +112,22 @@ def sheets(exercises: list[Exercise]) -> list[list[Exercise]]:
     return [sorted(sheet, key=exercises.index) for sheet in found]
 
 
-def _text(title: str, chapters: tuple[str, ...], exercises: list[Exercise]) -> str:
+def _text(
+    title: str, chapters: tuple[str, ...], exercises: list[Exercise], later: Sequence[Exercise] = ()
+) -> str:
     has_project = any(each.kind == milestones.KIND for each in exercises)
     head = f'title = "{title}"\nchapters = {json.dumps(chapters)}\n{RULES}'
+    if later:
+        head += "# The handout also withholds the answers to these exercises of other sheets.\n"
+        head += f"later = {json.dumps([each.id for each in later], indent=2)}\n"
     return head + PROJECT_RULES * has_project + "".join(map(_table, exercises))
 
 
 def _table(exercise: Exercise) -> str:
     text = f'\n[[exercise]]  # {exercise.kind}, {exercise.minutes} minutes\nid = "{exercise.id}"\n'
-    return text + SECRET_SEEDS * (exercise.kind == milestones.KIND)
+    if exercise.kind != milestones.KIND:
+        return text
+    milestone = milestones.find(exercise.id)
+    is_answered = milestone.name in map(steps.milestone, steps.all_steps())
+    points = milestone.hours * (POINTS_PER_ANSWERED_HOUR if is_answered else POINTS_PER_HOUR)
+    return f"{text}points = {points}\n{SECRET_SEEDS}"

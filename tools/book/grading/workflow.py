@@ -4,24 +4,21 @@ push with this commit of the book, and an equivalent autograder for Classroom 50
 from __future__ import annotations
 
 import json
-import re
 from pathlib import Path
 
-from book.common import process
-from book.common.paths import ROOT
 from book.exercises.grades import plain
+from book.grading import origin
 from book.grading.course import Course
 
 TEMPLATES = Path(__file__).with_name("for_students")
 WORKFLOW_FILE = ".github/workflows/grade.yml"
 CLASSROOM = ".github/autograder.py"
-ADDRESS = re.compile(r"github\.com[:/]([\w.-]+/[\w.-]+?)(?:\.git)?/?$")
 
 
 def files(course: Course) -> dict[str, str]:
     """Returns the files by path, or none if GitHub could not fetch this clone's origin."""
-    remote, commit = _git("remote", "get-url", "origin"), _git("rev-parse", "HEAD")
-    if not (book := ADDRESS.search(remote)) or not commit:
+    remote, commit = origin.remote(), origin.commit()
+    if not (book := origin.GITHUB.search(remote)) or not commit:
         return {}
     rules = _rules(course)
     values = {"@BOOK@": book[1], "@COMMIT@": commit, '"@COURSE@"': repr(rules)}
@@ -32,11 +29,6 @@ def files(course: Course) -> dict[str, str]:
             text = text.replace(placeholder, value)
         generated[path] = text
     return generated
-
-
-def _git(*arguments: str) -> str:
-    done = process.run(["git", "-C", ROOT, *arguments], errors_too=False)
-    return done.output.strip() if done.ok else ""
 
 
 def _rules(course: Course) -> str:

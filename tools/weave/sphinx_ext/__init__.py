@@ -66,7 +66,7 @@ class ExcerptDirective(base.WeaveDirective):
             fold_comments=self.options.get("fold-comments", ""),
         )
         base.note_files(self.env, excerpt.file)
-        excerpt, tasks = withheld.redact(excerpt, base.history(), self.config.weave_withheld)
+        excerpt, tasks = withheld.redact(excerpt, base.history(), self.config.weave_withheld or [])
         if not excerpt.rows:
             whole = not excerpt.scopes or "frame" in excerpt.scopes
             name = excerpt.file if whole else render.scope(excerpt)
@@ -105,7 +105,7 @@ def _end(app: Any, exception: Exception | None) -> None:
 
 def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_root", None, "env")
-    app.add_config_value("weave_withheld", [], "env")  # tasks, for students
+    app.add_config_value("weave_withheld", None, "env")  # a handout's tasks, possibly []
     app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
     app.add_event("weave-before-excerpt")  # a listener returns the nodes to put there
     for verb in excerpts.VERBS:

@@ -92,7 +92,7 @@ def folded(title: str, *content: nodes.Node) -> list[nodes.Node]:
 def stage_uri(builder: Any, docname: str, stage: Stage, file: str = "", line: int = 0) -> str:
     """From a page to the source of a stage; empty for builders that write no pages, and where
     answers are withheld. A file stands on the page of the stage that wrote it as it is."""
-    if getattr(builder, "format", "") != "html" or builder.config.weave_withheld:
+    if getattr(builder, "format", "") != "html" or builder.config.weave_withheld is not None:
         return ""
     if file:
         stage = history().since(stage, file)

@@ -370,7 +370,7 @@ class BreakItDirective(base.WeaveDirective):
             self.stage,
         )
         base.note_files(self.env, found.file)
-        tasks = self.config.weave_withheld
+        tasks = self.config.weave_withheld or []
         if task := withheld.task_at(tasks, base.history(), found.stage, found.file, found.line):
             return [self.yours(task)]
         test = next(t for t in base.history().tests(found.stage) if t.name == found.dies)

@@ -111,7 +111,7 @@ def _tree(entries: dict[str, str], own: set[str], folder: str = "") -> str:
 
 def _wanted(app: Any) -> bool:
     """Not where answers are withheld: the source has them."""
-    return app.config.weave_source_pages and not app.config.weave_withheld
+    return app.config.weave_source_pages and app.config.weave_withheld is None
 
 
 def pages(app: Any) -> Iterator[tuple[str, dict[str, Any], str]]:

@@ -31,7 +31,7 @@ id = "{EASY}"
 def sheet(tmp_path, monkeypatch):
     """Returns a handout that was written by a clone whose origin is on GitHub."""
     outputs = {"remote": "git@github.com:some-school/raft.git", "rev-parse": COMMIT}
-    monkeypatch.setattr(workflow, "_git", lambda *words: outputs[words[0]])
+    monkeypatch.setattr(workflow.origin, "_git", lambda *words: outputs[words[0]])
     (tmp_path / "secret").mkdir()
     (tmp_path / "course.toml").write_text(RULES)
     handout.write(tmp_path / "course.toml", tmp_path / "handed-in" / "sheet", lambda *_: None)
@@ -100,7 +100,7 @@ def test_classroom_50_gets_the_points_by_the_teachers_own_rules(sheet, tmp_path)
 
 
 def test_a_book_that_github_does_not_have_writes_no_workflow(tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr(workflow, "_git", lambda *words: "/srv/raft.git")
+    monkeypatch.setattr(workflow.origin, "_git", lambda *words: "/srv/raft.git")
     (tmp_path / "course.toml").write_text(f'[[exercise]]\nid = "{EASY}"\n')
     handout.write(tmp_path / "course.toml", tmp_path / "students", lambda *_: None)
     assert not (tmp_path / "students" / ".github").exists()

@@ -13,13 +13,16 @@ from docutils import nodes
 from sphinx.util.docutils import SphinxDirective
 from sphinx.util.rst import escape
 
-from book.exercises import workspace
+from book.exercises.model import Exercise
 from book.grading import course as courses
-from book.teaching import milestones
-from bookext import build, etcd_pane, exercises, guide, practice, reference, slides
-from weave.pages.withheld import Task
+from book.grading.handout_pages import EXTRA_PAGES, main_pages, tasks
+from bookext import build, etcd_pane, evening, exercises, guide, practice, reference, slides
+from weave.trees.history import History
 
-EXTRA_PAGES = ("docs/glossary", "docs/go-for-cpp", "docs/errata", "docs/laptops")
+# The tutorial's list of all steps, and the fold with its finished file.
+TUTORIAL_OMISSIONS = re.compile(
+    r"^\.\. toctree::\n(?:\n|   .*\n)*|^\.\. fold::.*\n\n   \.\. evening-code:: raft\.cpp\n", re.M
+)
 FRONT = """:hide-toc:
 
 {title}
@@ -72,6 +75,21 @@ class Exercises(exercises.Exercises):
         return []
 
 
+class Step(evening.Step):
+    """Shows a step of the tutorial without its editor and solution."""
+
+    def hints(self, exercise: Exercise) -> tuple[str, ...]:
+        count = next((i.hints for i in course().items if i.exercise.id == exercise.id), 0)
+        return exercise.hints[:count]
+
+    def editor(self, exercise: Exercise) -> list[nodes.Node]:
+        text = "This handout has no editor and no solutions. Use the commands above."
+        return [nodes.paragraph("", text)]
+
+    def solution(self, exercise: Exercise) -> list[nodes.Node]:
+        return []
+
+
 class ForTeachers(SphinxDirective):
     has_content = True
 
@@ -79,38 +97,21 @@ class ForTeachers(SphinxDirective):
         return []
 
 
-def task(exercise):
-    """Returns the code to withhold: a Fill's functions, a Hunt's files or a Kill's tests."""
-    index = workspace.symbols(exercise.stage)
-    tests = [file for file in workspace.tree(exercise.stage) if file.endswith("_test.cpp")]
-    return Task(
-        exercise.title,
-        "Your copy contains a bug for you to find" if exercise.bugs else "Yours to write",
-        f"chapters/{exercise.chapter}",
-        f"exercise-{exercise.path.name}",
-        functions=tuple(index.find(hole.symbol).qualified for hole in exercise.holes),
-        files=tuple(tests if exercise.kind == "kill" else (bug.file for bug in exercise.bugs)),
-    )
-
-
-def main_pages() -> list[str]:
-    project = milestones.PAGES if any(item.milestone for item in course().items) else ()
-    return [*(f"chapters/{slug}" for slug in course().chapters), *project]
-
-
 def configure(app, config):
-    pages = ("index", *EXTRA_PAGES, *main_pages())
+    pages = ("index", *EXTRA_PAGES, *main_pages(course()))
     config.include_patterns = [f"{page}.rst" for page in pages]
     config.html_additional_pages = {}
     config.book_solves = False
     config.html_title = course().title or config.html_title
-    config.weave_withheld = [task(item.exercise) for item in course().items if item.is_of_chapter]
+    config.weave_withheld = tasks(course(), History(Path(app.srcdir)))
 
 
-def front_page(app, docname, source):
-    if docname == "index":
+def adapt_source(app, docname, source):
+    if docname.startswith("docs/evening/"):
+        source[0] = TUTORIAL_OMISSIONS.sub("", source[0])
+    elif docname == "index":
         title = escape(course().title or app.config.project)
-        chapters = "\n   ".join(main_pages())
+        chapters = "\n   ".join(main_pages(course()))
         extra_pages = "\n   ".join(EXTRA_PAGES)
         line = "=" * len(title)
         source[0] = FRONT.format(title=title, line=line, chapters=chapters, extra_pages=extra_pages)
@@ -134,8 +135,9 @@ def setup(app):
             module.setup(app)
     app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)
+    app.add_directive("evening-exercise", Step, override=True)
     app.add_directive("for-teachers", ForTeachers, override=True)
     app.connect("config-inited", configure)
-    app.connect("source-read", front_page)
+    app.connect("source-read", adapt_source)
     app.connect("missing-reference", unlink_missing, priority=900)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}
