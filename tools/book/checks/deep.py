@@ -22,8 +22,8 @@ from book.checks import (
     exam,
     exploration,
     first_checks,
-    handouts,
     flag_values,
+    handouts,
     incidents,
     insertion,
     installed,
@@ -487,9 +487,9 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "handouts",
-            "no sheet of a syllabus contains its own answers or those of a later sheet",
+            "no sheet contains its own or later answers, except for the listed overlaps",
             handouts.check,
-            BOOK + ("tools/book/grading", "tools/book/teaching"),
+            BOOK + ("tools/book/grading", "tools/book/teaching", "tools/book/checks"),
             depth=Depth.ALL,
         ),
         _deep(

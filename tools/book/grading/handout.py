@@ -197,7 +197,8 @@ def _duration(item: Item) -> str:
 
 def _reject_leaked_answers(course: Course, staging: Path) -> None:
     """Raises a Refusal if a starter or a page contains the answer to another exercise. An answer
-    that is in a hint which the course hands out is allowed."""
+    that is in a hint which the course hands out is allowed. If an exercise's own files answer a
+    later sheet, it only warns, because the exercise cannot be compiled without that code."""
     texts = {
         path.relative_to(staging): readings(path)
         for path in sorted(staging.rglob("*"))
@@ -211,13 +212,12 @@ def _reject_leaked_answers(course: Course, staging: Path) -> None:
         if exercise not in course.later:
             secret += [hint for hint in hints[count:] if len(hint) >= MIN_ANSWER_LENGTH]
             remedy = "put these exercises in different assignments"
-        for answer in secret:
-            for path, found in texts.items():
-                if any(answer in text for text in found):
-                    raise Refusal(
-                        f"{path} contains the answer to {exercise.id}",
-                        f"{remedy}; nothing was written",
-                    )
+        for path, found in texts.items():
+            if any(answer in text for answer in secret for text in found):
+                leak = f"{path} contains the answer to {exercise.id}"
+                if exercise not in course.later or path.parts[0] == PAGES:
+                    raise Refusal(leak, f"{remedy}; nothing was written")
+                terminal.warn(f"{leak} — award points for only one of the two exercises")
 
 
 def reveals_answer(one: Exercise, other: Exercise) -> bool:

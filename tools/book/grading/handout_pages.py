@@ -52,8 +52,14 @@ def tasks(course: Course, history: History) -> list[Task]:
     return found + [
         replace(task(exercise), label="Left out for another sheet", page="index", anchor="")
         for exercise in later
-        if exercise.chapter in course.chapters or any(a in code for a in handout.answers(exercise))
+        if exercise.chapter in course.chapters or any(a in code for a in answers(exercise))
     ]
+
+
+@cache
+def answers(exercise: Exercise) -> list[str]:
+    """Remembers `handout.answers`, which is slow, for a search of many sheets."""
+    return list(handout.answers(exercise))
 
 
 def shown_code(history: History, slug: str, hidden: Sequence[Task]) -> str:

@@ -58,14 +58,15 @@ def install(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
     """Brings site/_static/play and site/sw.js up to date. The site may be served meanwhile: every
     file is replaced atomically, and the manifest is written after the files that it lists.
 
-    Handouts pass `exercises=False`, because the packs contain compiled solutions.
+    Handouts pass `exercises=False`, because the packs contain compiled solutions, and the list of
+    planted bugs quotes the correct code.
     """
     target = site / FOLDER
     with exclusive(root / "build" / "play" / "place.lock"):
         known = model.load_all(root / "exercises") if exercises else []
         files: dict[str, Source] = {**_sources(root, known), **_built(root, known)}
         if not exercises:
-            private = ("exercises/", "compiler/", "zip.js")
+            private = ("exercises/", "compiler/", "zip.js", *PRODUCTS["broken"])
             files = {
                 name: content for name, content in files.items() if not name.startswith(private)
             }

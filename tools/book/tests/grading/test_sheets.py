@@ -6,10 +6,12 @@ from pathlib import Path
 import pytest
 
 from book.checks import handouts
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.exercises import steps, workspace
 from book.grading import course, handout, handout_pages, origin, plans
 from book.teaching.syllabus import Row, Syllabus
+from weave.trees.history import History
 
 STEP = '[[exercise]]\nid = "evening/store"\n'
 VOTE = "elections/whom-to-vote-for"
@@ -80,7 +82,18 @@ def test_the_check_finds_a_later_answer_unless_the_page_withholds_it(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
     loaded = course.load(sheet(tmp_path, f'chapters = ["elections"]\nlater = ["{VOTE}"]\n{STEP}'))
-    search = handouts.Search()
-    assert not list(search.leaks(loaded))
+    history = History(ROOT)
+    assert not list(handouts.leaks(loaded, history))
     monkeypatch.setattr(handout_pages, "tasks", lambda *_: [])
-    assert list(search.leaks(loaded)) == [f"chapters/elections contains the answer to {VOTE}"]
+    assert list(handouts.leaks(loaded, history)) == [
+        f"chapters/elections contains the answer to {VOTE}"
+    ]
+
+
+def test_a_starter_that_answers_a_later_sheet_is_reported(
+    tmp_path: Path, capsys: pytest.CaptureFixture[str]
+) -> None:
+    loaded = course.load(sheet(tmp_path, f'later = ["evening/exactly-once"]\n{STEP}'))
+    workspace.write(tmp_path, {"a/b.cpp": next(handout.answers(loaded.later[0]))})
+    handout._reject_leaked_answers(loaded, tmp_path)
+    assert "a/b.cpp contains the answer to evening/exactly-once" in "".join(capsys.readouterr())
