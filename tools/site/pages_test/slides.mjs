@@ -1,20 +1,33 @@
-// Checks that the content of every slide fits on its slide, in every chapter's deck.
+// Checks that the content of every slide fits on its slide, in every deck.
 import { axe } from "./axe.mjs";
 
 const EDGE = 8; // pixels of tolerance for the padding of a picture or a font
+const STEPS = ["store", "elections", "replication", "commit", "persistence", "exactly-once"];
+const PRIMERS = ["what-raft-is-for", ...STEPS.map((step) => `evening-${step}`)].map(
+  (name) => `slides/${name}.html`,
+);
 
 export async function checkSlides({ check, open }, chapters) {
-  for (const chapter of chapters) {
+  for (const chapter of [...chapters, ...PRIMERS]) {
     const path = chapter.replace("chapters/", "slides/");
     await check(`slides of ${path.replace(/^slides\/|\.html$/g, "")}`, async () => {
       const { page, complaints, close } = await open(path);
       await page.waitForFunction(() => window.Reveal?.isReady());
       await page.setViewportSize({ width: 1280, height: 720 });
+      await playRuns(page);
       const found = await page.evaluate(outside, EDGE);
       if (chapter === chapters[0]) complaints.push(await axe(page), await notes(page));
       await close();
       return [...complaints, ...found].filter(Boolean).slice(0, 3).join("; ");
     });
+  }
+}
+
+/** Starts every run of a deck, and fails if a run gets no controls. */
+async function playRuns(page) {
+  for (const slide of await page.locator("section.s-run").all()) {
+    await slide.evaluate((shown) => window.Reveal.slide(window.Reveal.getIndices(shown).h));
+    await slide.locator(".play-main").click();
   }
 }
 

@@ -57,7 +57,8 @@ def duration(minutes: int) -> str:
 
 def minutes_to_read_prose(text: str) -> int:
     """The reading time of a page that has no excerpts of the book's code."""
-    return Effort(len(WORD.findall(text)), 0, 0, 0).minutes_to_read
+    prose = text.partition("\n.. for-teachers::")[0]  # these notes end the page
+    return Effort(len(WORD.findall(prose)), 0, 0, 0).minutes_to_read
 
 
 def is_unfolded(

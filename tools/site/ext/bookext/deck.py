@@ -12,8 +12,9 @@ from dataclasses import dataclass, field
 from docutils import nodes
 
 from bookext import deck_code
-from bookext.deck_code import sentences, text_of
+from bookext.deck_code import english, sentences, text_of, width
 from bookext.nodes import element, raw
+from weave.pages.words import _
 
 MAX_INVARIANT_CHARACTERS = 900  # on one slide
 MAX_IDEA_CHARACTERS = 420
@@ -39,7 +40,7 @@ def slides(page):
     """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
     injected = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
-    return [_title_slide(chapter), *_section_slides(chapter, injected)]
+    return [title_slide(chapter), *_section_slides(chapter, injected)]
 
 
 def promise(page):
@@ -47,7 +48,7 @@ def promise(page):
     return [n for n in page.findall(nodes.paragraph) if "chapter-promise" in n["classes"]]
 
 
-def _title_slide(chapter):
+def title_slide(chapter):
     notes = next((n for n in chapter.findall(element) if _is(n, "details", "for-teachers")), None)
     return Slide("first", _title(chapter), promise(chapter), notes.children[1:2] if notes else [])
 
@@ -64,7 +65,7 @@ def _section_slides(section, planted):
         found.append(Slide("limits", _title(section), limits, _prose(section)))
     else:
         found += _step(section, planted)
-    found += [Slide("invariants", [nodes.Text("Invariants")], g) for g in _groups(invariants)]
+    found += [Slide("invariants", [nodes.Text(_("Invariants"))], g) for g in _groups(invariants)]
     for part in parts:
         # The section "map" is too detailed for a slide.
         if isinstance(part, nodes.section) and "map" not in part["ids"]:
@@ -84,7 +85,7 @@ def _section_slides(section, planted):
         elif _is(part, "details", "question"):
             found.append(Slide("check", part[0].children, [], part.children[1:]))
         elif _is(part, "details", "chapter-summary"):
-            found.append(Slide("card", [nodes.Text("Summary")], part[1].children))
+            found.append(Slide("card", [nodes.Text(_("Summary"))], part[1].children))
     return found
 
 
@@ -117,7 +118,7 @@ def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
     else:
         shown = [raw(picture["drawing"]) if _is(picture, "figure", "interactive") else picture[0]]
     lead = _opening(paragraphs[0], MAX_IDEA_CHARACTERS)
-    return [Slide("idea", [nodes.Text("The key idea")], shown, paragraphs[:1], lead)], picture
+    return [Slide("idea", [nodes.Text(_("The key idea"))], shown, paragraphs[:1], lead)], picture
 
 
 def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
@@ -125,12 +126,11 @@ def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
     title, notes = _title(section), _prose(section)
     if shown := deck_code.best_excerpt(section, planted):
         lead = deck_code.lead(section, shown)
-        first, *rest = deck_code.in_parts(shown)
-        more = [Slide("code", title, [part], notes) for part in rest]
-        if lead and rest and not deck_code.fits(lead, first):
-            lead = []
-        return [Slide("code", title, [first], notes, lead), *more]
-    if not text_of(title).startswith("Step "):
+        return [
+            Slide("code", title, [part], notes, lead if deck_code.fits(lead, part) else [])
+            for part in deck_code.in_parts(shown)
+        ]
+    if not english(section.next_node(nodes.title)).startswith("Step "):
         return []
     paragraphs = [part for part in section.children if isinstance(part, nodes.paragraph)]
     openings = (
@@ -154,7 +154,7 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
     for group in groups:
         copies = (leg.deepcopy() for leg in group)
         box = nodes.container("", *copies, classes=walk["classes"])
-        title = [nodes.Text("How etcd does it")]
+        title = [nodes.Text(_("How etcd does it"))]
         slides.append(Slide("walk", title, [box], _prose(section), caption.children))
     return slides
 
@@ -162,7 +162,7 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
 def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
     """Returns the slides with lines of etcd. The caption leads the first slide if it fits."""
     figure, *caption = box.children
-    title, notes = [nodes.Text("In etcd’s source")], [*caption, *_prose(section)]
+    title, notes = [nodes.Text(_("In etcd’s source"))], [*caption, *_prose(section)]
     found = [Slide("code", title, [part], notes) for part in deck_code.in_parts(figure)]
     if caption and deck_code.fits(caption[0].children, found[0].shown[0]):
         found[0].lead = caption[0].children
@@ -170,7 +170,7 @@ def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
 
 
 def _walk_lines(parts: list[nodes.Element]) -> int:
-    return sum(1 for part in parts for _ in part.findall(nodes.paragraph))
+    return sum(1 for part in parts for _line in part.findall(nodes.paragraph))
 
 
 def _groups(invariants: list[nodes.Element]) -> list[list[nodes.Element]]:
@@ -178,7 +178,7 @@ def _groups(invariants: list[nodes.Element]) -> list[list[nodes.Element]]:
     groups: list[list[nodes.Element]] = []
     for invariant in invariants:
         together = [*groups[-1], invariant] if groups else []
-        if together and sum(len(each.astext()) for each in together) <= MAX_INVARIANT_CHARACTERS:
+        if together and sum(width(each.astext()) for each in together) <= MAX_INVARIANT_CHARACTERS:
             groups[-1] = together
         else:
             groups.append([invariant])
@@ -209,7 +209,7 @@ def _opening(paragraph: nodes.Element, characters: int) -> list[nodes.Node]:
     """The first sentence, and as many of the following sentences as fit."""
     parts: list[nodes.Node] = []
     for sentence in sentences(paragraph):
-        if parts and len(text_of([*parts, *sentence])) > characters:
+        if parts and width(text_of([*parts, *sentence])) > characters:
             break
         parts += sentence
     return parts
@@ -218,13 +218,14 @@ def _opening(paragraph: nodes.Element, characters: int) -> list[nodes.Node]:
 def _break(box):
     """Returns a slide with the injected bug. The notes explain it and name the failing test."""
     notes = [n for n in box.children if not isinstance(n, nodes.raw)]
-    title = [nodes.Text("What breaks in "), nodes.literal("", box["scope"]), nodes.Text("?")]
+    before, after = _("What breaks in {function}?", function="|").split("|")
+    title = [nodes.Text(before), nodes.literal("", box["scope"]), nodes.Text(after)]
     return Slide("break", title, [raw(box["in_context"])], notes)
 
 
 def _limits(section):
     """Returns the emphasized lead sentences of a section such as "What it does not guarantee"."""
-    if not _title(section)[0].astext().startswith("What "):
+    if not english(section.next_node(nodes.title)).startswith("What "):
         return []
     leads = [n[0] for n in section.children if isinstance(n, nodes.paragraph) and len(n)]
     found = [lead for lead in leads if isinstance(lead, nodes.emphasis | nodes.strong)]
@@ -238,7 +239,7 @@ def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
         for at, part in enumerate(section.children)
         if isinstance(part, nodes.paragraph)
         for node in part
-        if isinstance(node, nodes.emphasis) and node.astext().endswith("?")
+        if isinstance(node, nodes.emphasis) and node.astext().endswith(("?", "？"))
     ]
     return found[-1] if found else (0, _title(section))
 

@@ -163,6 +163,7 @@ class Scene(Boxed):
             style=f"--w:{scene.widths['narrow' if live else 'wide']}px",
         )
         figure["scene"], figure["alt"] = name, self.options["alt"]  # for the slides
+        figure["asks_about_all"] = self.options.get("until") == "all"
         if "question" in self.options:
             lead = make("span", nodes.Text(_("Before you look. ")), class_="lead")
             figure += make(

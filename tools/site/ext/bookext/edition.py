@@ -13,7 +13,7 @@ import os
 import posixpath
 import re
 import shutil
-from functools import cache
+from functools import cache, partial
 from pathlib import Path
 from typing import Any
 
@@ -167,6 +167,7 @@ def _inventory(file: Path) -> dict[tuple[str, str], tuple[str, str]]:
 def localize_page(page: str, pagename: str, current: Edition) -> str:
     """Points links to untranslated files at the English site, and translates the theme's labels."""
     local_files = {f"{name}.html" for name in (*current.pages, "search")}
+    local_files |= {f"{deck}.html" for deck in map(slides.deck_of, current.pages) if deck}
     local_files |= {"searchindex.js", *(f"_static/{name}" for name in EDITION_FILES)}
     folder = posixpath.dirname(pagename)
 
@@ -255,6 +256,11 @@ def add_edition_note(
     context["body"] = context["body"].replace(end, end + note, 1)
 
 
+def write_deck(app: Sphinx, pagename: str, template: str, context: Any, doctree: Any) -> None:
+    localize = partial(localize_page, current=_edition_of(app))
+    slides.write(app, pagename, template, context, doctree, localize)
+
+
 def finish_static_files(app: Sphinx, exception: Exception | None) -> None:
     """Deletes the static files that the English site provides, and writes words.js."""
     if exception is not None or app.builder.format != "html":
@@ -294,6 +300,8 @@ def setup(app: Sphinx) -> dict[str, Any]:
     app.connect("source-read", begin_page)
     # Before the fallback to source links.
     app.connect("missing-reference", resolve_in_english, priority=400)
+    app.add_config_value("book_slides", slides.offered(app.srcdir), "env")
+    app.connect("html-page-context", write_deck)
     app.connect("html-page-context", add_edition_note, priority=600)
     app.connect("build-finished", finish_static_files, priority=900)
     app.connect("build-finished", lambda *_arguments: words.set_translator(None), priority=950)

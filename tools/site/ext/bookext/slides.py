@@ -1,15 +1,19 @@
-"""Writes each chapter's slide deck to slides/SLUG.html when Sphinx writes the chapter's page.
+"""Writes the deck of a chapter or a primer to slides/NAME.html when Sphinx writes its page.
 
-deck.py selects the content. The decks need reveal.js from npm, and are omitted if it is missing.
+deck.py and deck_primer.py select the content. The decks need reveal.js from npm, and are omitted if
+it is missing.
 """
 
 import math
+import posixpath
 import re
 import shutil
 from html import escape, unescape
 from pathlib import Path
 
-from bookext import deck, descriptions, pictures, text_only, theme
+from docutils import nodes
+
+from bookext import deck, deck_code, deck_primer, descriptions, pictures, runs, text_only, theme
 from bookext.nodes import make, raw
 from weave.pages.words import _
 from weave.sphinx_ext import base
@@ -19,6 +23,8 @@ REVEAL = ("reveal.js", "reveal.css", "plugin/notes.js")
 SHEETS = ("fonts.css", "pygments.css", "weave.css", "walk.css", "picture.css", "reveal/reveal.css")
 SLIDE_SHEETS = ("slides/colours.css", "slides/slides.css")
 SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/slides.js")
+PLAYERS = {"<raft-scene": "play/start.js", "<cluster-run": "play/animation/start.js"}
+WITH_DECK = re.compile(r"chapters/(.+)|docs/(what-raft-is-for|evening/.+)")
 WINDOW = 355  # the height of a picture on one slide, in SVG units; more would be too small to read
 QUESTION_LINE = 22  # units that each line of a scene's question takes from that height
 LINE_CHARACTERS = 95  # characters per line of a question or a lead sentence
@@ -34,7 +40,7 @@ PARTS = re.compile(
     r'</desc>(<defs>.*?</defs>)(.*?)(<g class="headers">.*?)(<g class="ev .*)</svg>', re.DOTALL
 )
 ARIA_ATTRIBUTES = re.compile(r' tabindex="0" role="img" aria-label="[^"]*"')
-LOCAL = re.compile(r'(<a [^>]*?href=")(?!https?:|\.\./)')
+LOCAL = re.compile(r'(<a [^>]*?href=")(?![a-z]+:)([^"#]*)')
 CODE = re.compile(r"<pre[^>]*>(.*)</pre>", re.DOTALL)
 TAGS = re.compile(r"<[^>]+>")
 EXCERPT_COLOURS = re.compile(r"^body,\n.*?^}\n", re.DOTALL | re.MULTILINE)  # in book.css
@@ -53,16 +59,24 @@ def offered(srcdir: Path | str) -> bool:
     return has_reveal(srcdir) or text_only.active()
 
 
+def deck_of(pagename: str) -> str:
+    """Returns the name of a page's deck, such as slides/evening-store, or "" if it has none."""
+    found = WITH_DECK.fullmatch(pagename)
+    return f"{FOLDER}/{(found[1] or found[2]).replace('/', '-')}" if found else ""
+
+
 def link(env):
-    """Returns the link from a chapter's notes for teachers to its slides, as 0 or 1 nodes."""
-    slug = env.docname.rpartition("/")[2]
-    if not offered(env.srcdir):
+    """Returns the link from a page's notes for teachers to its slides, as 0 or 1 nodes."""
+    if not offered(env.srcdir) or not deck_of(env.docname):
         return []
-    return [make("p", raw(f'<a href="../{FOLDER}/{slug}.html">{_("Slides of this chapter")}</a>'))]
+    address = "../" * env.docname.count("/") + deck_of(env.docname)
+    is_chapter = env.docname.startswith("chapters/")
+    text = _("Slides of this chapter") if is_chapter else _("Slides of this page")
+    return [make("p", raw(f'<a href="{address}.html">{text}</a>'))]
 
 
 class Writer:
-    """Renders the slides of one chapter as HTML."""
+    """Renders the slides of one page as HTML. `chapter` is None for a primer."""
 
     def __init__(self, app, chapter, doctree):
         self.app, self.chapter, self.doctree = app, chapter, doctree
@@ -94,10 +108,14 @@ class Writer:
         if lead:
             head += f'<p class="s-lead">{lead}</p>'
         if slide.kind == "first":
-            back = f'<a href="{self.chapter.slug}.html">Chapter {self.chapter.number}</a>'
-            number = f'<p class="s-number">{back}</p>'
+            back = _("Raft, Step by Step")
+            if self.chapter:
+                back = _("Chapter {number}", number=self.chapter.number)
+            number = f'<p class="s-number"><a href="">{back}</a></p>'
             head = f"{number}<h1>{title}</h1>"
         style = f"--lead:{_lines(lead)}"
+        if slide.kind == "text":
+            style += f";--lines:{deck_primer.lines(slide.shown)}"
         if slide.kind == "walk":
             lines = sum(max(1, _lines(p, STEP_CHARACTERS)) for p in PARAGRAPH.findall(shown))
             style += f";--lines:{lines}"
@@ -123,7 +141,7 @@ class Writer:
         lead = f'<p class="s-lead">{question}</p>' if question else ""
         found = []
         # Even the first row would reveal the answer, so the question gets a slide of its own.
-        if question and pause <= rows[0]:
+        if question and pause <= rows[0] and not figure.get("asks_about_all"):
             found.append(f'<section class="s-check"><h2>{question}</h2>{notes}</section>')
         for begin, end in parts:
             more = end < height
@@ -131,7 +149,9 @@ class Writer:
             body = _window(f"{ident}-rows", begin, width, end - begin + overhang, more)
             aria = f'role="img" aria-label="{escape(figure["alt"])}"'
             # A scene's title states its outcome, so it appears only after the prediction.
-            title = "What happens next?" if question and end <= pause else escape(scene.title)
+            title = _("What happens next?") if question and end <= pause else escape(scene.title)
+            if question and figure.get("asks_about_all"):
+                title = _("Find the answer in this run")
             found.append(
                 f'<section class="s-scene"><h2><a href="#{playable}">{title}</a></h2>'
                 f"{lead}<div {aria}>{head}{body}</div>{notes}</section>"
@@ -168,7 +188,7 @@ def paused(rows: list[float], height: float, at: float, window: float) -> list[t
 
 def _lines(html: str, characters: int = LINE_CHARACTERS) -> int:
     """Estimates how many lines a question or a lead sentence takes."""
-    return math.ceil(len(unescape(TAGS.sub("", html))) / characters)
+    return math.ceil(deck_code.width(unescape(TAGS.sub("", html))) / characters)
 
 
 def _window(ident, top, width, height, more=False):
@@ -195,16 +215,21 @@ def _size(html):
     return f"--lines:{len(lines)};--columns:{max(map(len, lines), default=1)}"
 
 
-def page(title, body, sprites, metatags):
+def page(title, body, sprites, metatags, language="en"):
     """Returns the complete HTML file of a deck."""
-    sheets = "".join(
-        f'<link rel="stylesheet" href="../_static/{s}">' for s in (*SHEETS, *SLIDE_SHEETS)
-    )
-    scripts = "".join(f'<script src="../_static/{name}"></script>' for name in SCRIPTS)
+    players = [script for tag, script in PLAYERS.items() if tag in body]
+    styles = [*SHEETS, *((*runs.STYLES, "play/play.css") if players else ()), *SLIDE_SHEETS]
+    classic = list(SCRIPTS)
+    if language != "en":
+        styles.append(f"{language.partition('_')[0]}.css")
+        classic.append("words.js")
+    sheets = "".join(f'<link rel="stylesheet" href="../_static/{name}">' for name in styles)
+    scripts = "".join(f'<script src="../_static/{name}"></script>' for name in classic)
+    scripts += "".join(f'<script type="module" src="../_static/{s}"></script>' for s in players)
     return (
-        '<!doctype html><html lang="en"><head><meta charset="utf-8">'
+        f'<!doctype html><html lang="{language.replace("_", "-")}"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
-        f"<title>{escape(title)}: slides</title>{metatags}"
+        f"<title>{escape(title)}</title>{metatags}"
         f'<link rel="icon" href="../_static/favicon.svg">{sheets}</head><body>'
         f'<div class="reveal"><div class="slides">{body}</div></div>'
         f'<svg class="st sprites" aria-hidden="true">{"".join(sprites)}</svg>{scripts}'
@@ -212,20 +237,28 @@ def page(title, body, sprites, metatags):
     )
 
 
-def write(app, pagename, templatename, context, doctree):
-    chapter = base.chapter_of(pagename) if doctree else None
-    if not chapter or not has_reveal(app.srcdir) or text_only.active():
+def relocated(body: str, pagename: str) -> str:
+    """Makes the links of a page's content relative to the folder of the decks."""
+    folder, name = posixpath.split(f"../{pagename}.html")
+    return LOCAL.sub(lambda a: a[1] + posixpath.normpath(f"{folder}/{a[2] or name}"), body)
+
+
+def write(app, pagename, templatename, context, doctree, localize=lambda html, name: html):
+    """Writes a page's deck. A translated edition adjusts the deck's addresses in `localize`."""
+    name = deck_of(pagename) if doctree else ""
+    if not name or not has_reveal(app.srcdir) or text_only.active():
         return
+    chapter = base.chapter_of(pagename)
     writer = Writer(app, chapter, doctree)
-    body = "".join(map(writer.slide, deck.slides(doctree)))
-    # The deck is in slides/, so links relative to the chapter's page must be adjusted.
-    body = re.sub(r'(href=")#(?!drawn-)', rf"\1{chapter.slug}.html#", body)
-    body = LOCAL.sub(r"\1../chapters/", body)
-    file = Path(app.outdir) / FOLDER / f"{chapter.slug}.html"
+    found = deck.slides(doctree) if chapter else deck_primer.slides(doctree)
+    body = relocated("".join(map(writer.slide, found)), pagename)
+    file = Path(app.outdir) / f"{name}.html"
     file.parent.mkdir(exist_ok=True)
+    title = _("{title}: slides", title=doctree.next_node(nodes.title).astext())
     summary = descriptions.description(context["body"])
-    metatags = descriptions.tags(f"{chapter.title}: slides", summary, app.config.html_title)
-    file.write_text(page(chapter.title, body, writer.sprites, metatags), encoding="utf-8")
+    metatags = descriptions.tags(title, summary, app.config.html_title)
+    html = page(title, body, writer.sprites, metatags, app.config.language)
+    file.write_text(localize(html, name), encoding="utf-8")
 
 
 def copy_assets(app):

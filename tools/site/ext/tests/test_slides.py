@@ -10,7 +10,7 @@ from docutils import nodes
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
-from bookext import deck, slides  # noqa: E402
+from bookext import deck, deck_code, deck_primer, slides  # noqa: E402
 from bookext.nodes import make, raw  # noqa: E402
 
 
@@ -61,7 +61,7 @@ def test_long_code_continues_on_further_slides():
     lines = [f"line{number};" for number in range(60)]
     [_, *parts] = deck.slides(page(section("Step 1", excerpt(*lines))))
     shown = [re.findall(r"line\d+;", text_of(part.shown)) for part in parts]
-    assert shown == [lines[:20], lines[20:40], lines[40:]]
+    assert shown == [lines[:15], lines[15:30], lines[30:45], lines[45:]]
 
 
 def test_a_step_without_code_shows_its_main_sentences():
@@ -166,3 +166,53 @@ def test_a_scene_pauses_before_the_rows_that_answer_its_question():
     tops = [50.0, 80.0, 80.0, 110.0, 140.0]  # the second and third events share a row
     assert slides.first_row_after(tops, 3) == 110 and slides.first_row_after(tops, 5) == 0
     assert [end for _, end in slides.paused(sorted(set(tops)), 170, 110, 300)] == [110, 170]
+
+
+def test_a_sentence_that_only_announces_a_list_is_no_lead():
+    texts = [nodes.paragraph("", t) for t in ("A node meets two kinds of failure.", "It stops.")]
+    [_, step] = deck.slides(page(section("Step 1", *texts, excerpt(*"abc"))))
+    assert text_of(step.lead) == "It stops."
+
+
+def test_a_step_shows_the_function_that_its_title_and_opening_name():
+    caption = '<figcaption><span class="x-scope">settleTerm</span></figcaption><pre>'
+    subject = raw(excerpt(*"abc").astext().replace("<pre>", caption))
+    opening = nodes.paragraph("", "", nodes.literal("", "settleTerm"))
+    step = section("Step 3: Compare terms", opening, subject, excerpt(*["term"] * 9))
+    assert deck.slides(page(step))[1].shown == [subject]
+
+
+def test_each_part_of_a_long_table_has_its_heading_and_legend():
+    legend = nodes.paragraph("", "", nodes.literal("", "width"), nodes.Text(" is a range.\nLook."))
+    table = nodes.literal_block("", "$ run\nwidth terms" + "\n1 2" * 18)
+    run = nodes.container("", table, classes=["b-run"])
+    [_, *parts] = deck.slides(page(section("Timeouts", nodes.paragraph("", "Hi."), legend, run)))
+    expected = ("width is a range.", "$ run\nwidth terms" + "\n1 2" * 9)
+    assert [(text_of(part.lead), text_of(part.shown)) for part in parts] == [expected] * 2
+
+
+def test_a_translated_step_keeps_its_slide_and_is_split_into_sentences():
+    text = nodes.paragraph("", "", nodes.Text("先保存。"), nodes.literal("", "send"))
+    step = nodes.section("", nodes.title("Step 1", "第 1 步"), text)
+    assert kinds(deck.slides(page(step))) == ["first", "points"]
+    assert list(map(text_of, deck_code.sentences(text))) == ["先保存。", "send"]
+
+
+def test_a_primer_shows_its_run_but_no_solution():
+    run = make("figure", raw("<cluster-run>"), class_="scene")
+    solution = make("details", nodes.literal_block("", "solved", language="cpp"))
+    found = deck_primer.slides(page(nodes.paragraph("", "It fails.\nWatch:"), run, solution))
+    assert [text_of(slide.shown) for slide in found] == ["", "<cluster-run>"]
+    assert text_of(found[1].lead) == "It fails.\nWatch:"
+    assert "play/animation/start.js" in slides.page("", "<cluster-run>", [], "")
+
+
+def test_links_lead_from_the_deck_to_the_pages():
+    moved = slides.relocated('<a href="#a"><a href="../glossary.html#b">', "docs/evening/store")
+    assert moved == '<a href="../docs/evening/store.html#a"><a href="../docs/glossary.html#b">'
+
+
+def test_code_is_divided_at_a_blank_line_and_loses_its_folded_comments():
+    html = excerpt("// old", *"a" * 5, "", *"b" * 16).astext().replace("x-add", "x-comment", 1)
+    parts = [re.sub(r"<.*?>|\n", "", part.astext()) for part in deck_code.in_parts(raw(html))]
+    assert parts == ["a" * 5, "b" * 16]
