@@ -27,10 +27,8 @@ constexpr std::array<RuleText, 16> kRuleTexts = {{
     {"progress", "No progress",
      "When faults stop for a majority, its clients must get results.",
      "chapters/replication", "Log replication",
-     "If no leader is elected, check that election timeouts are random, that a node "
-     "clears its vote when the term rises, and that every `done` names the next `wake`. "
-     "Otherwise check that a leader retries with earlier entries after a rejection, and "
-     "that a majority is enough to commit."},
+     "A leader must retry with earlier entries after a rejection, commit an entry of its "
+     "term once a majority holds it, and answer the client when it applies that entry."},
     {"election-safety", "Two leaders in one term",
      "At most one node may be the leader of a term.", "chapters/elections",
      "Leader election",

@@ -9,6 +9,7 @@
 #include "raftcheck/core/abridge.hpp"
 #include "raftcheck/core/check.hpp"
 #include "raftcheck/core/raft_test.hpp"
+#include "raftcheck/core/story.hpp"
 
 namespace raftcheck::test {
 namespace {
@@ -57,6 +58,20 @@ TEST(Story, TellsEachEventAndThenTheBrokenRule) {
       describeFailure(recording),
       testing::ContainsRegex("^Two leaders in one term.*  8\\. n2 receives.*n1 and n2 "
                              "both became leader of term 1.*Store and sync"));
+}
+
+TEST(Story, AdviceForNoProgressMentionsElectionsUnlessALeaderLasted) {
+  const auto adviceAfter = [](Mistake mistake) {
+    InProcessCluster cluster(raftStarter({}, mistake));
+    const Recording recording =
+        replay(cluster, prepare(cluster, {}).plan,
+               {.seed = 1, .ending = Ending::Calm, .minority = 1});
+    EXPECT_EQ(recording.failure.value().rule, Rule::Progress);
+    return core::adviceFor(recording);
+  };
+  EXPECT_THAT(adviceAfter(Mistake::FixedTimeout), testing::HasSubstr("Leader election"));
+  EXPECT_THAT(adviceAfter(Mistake::RefusesEverything),
+              testing::Not(testing::HasSubstr("election")));
 }
 
 TEST(Story, LongValueHidesNoLaterField) {

@@ -272,6 +272,20 @@ class Storyteller {
   std::map<int, int> deliveries_;
 };
 
+// Returns whether the reports show one leader throughout the second half of the ending.
+bool keepsLeader(const Recording& recording) {
+  if (!recording.endingStep || recording.schedule.ending != Ending::Calm) return false;
+  const std::vector<RecordedStep>& steps = recording.steps;
+  const std::size_t middle = (*recording.endingStep + steps.size()) / 2;
+  bool hasLeader = false;
+  for (std::size_t i = middle; i < steps.size(); ++i) {
+    const std::optional<State>& state = steps[i].state;
+    if (!state || state->term != steps[middle].state->term) return false;
+    hasLeader = hasLeader || state->role == State::Role::Leader;
+  }
+  return hasLeader;
+}
+
 // Breaks `sentence` at spaces. The first line starts with `label`; others are indented.
 std::string wrapped(std::string_view label, std::string_view sentence) {
   constexpr std::size_t kMaxColumns = 100;
@@ -300,6 +314,13 @@ std::string adviceFor(const Recording& recording) {
   if (recording.plan.options.until == Milestone::Store && recording.schedule.nodes == 1) {
     return std::string(textOf(Rule::Answers).advice);
   }
+  if (rule == Rule::Progress && !keepsLeader(recording)) {
+    advice = text(
+        "If no leader is elected, check that election timeouts are random, that a node "
+        "clears its vote when the term rises, and that every `done` names the next "
+        "`wake`; see the chapter \"",
+        textOf(Rule::StableLeader).chapterTitle, "\". ", advice);
+  }
   // Shrinking has removed the crashes and copies that the failure does not need.
   const auto isRepeated = [](const Call& call) { return call.copies > 1; };
   if (rule == Rule::Linearizability && std::ranges::any_of(recording.calls, isRepeated)) {
@@ -319,8 +340,7 @@ std::string adviceFor(const Recording& recording) {
     advice =
         "A snapshot holds its last index and term, the keys, and each client's last "
         "result; store it in the same sync as the shortened log. A late snapshot or "
-        "append "
-        "must not undo later entries, and a lost snapshot must be sent again. " +
+        "append must not undo later entries, and a lost snapshot must be sent again. " +
         advice;
   }
   if (!recording.plan.hasReports && recording.schedule.nodes > 1) {
