@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 
 from book.common.refusal import Refusal
@@ -89,7 +89,10 @@ def warnings(entry: Entry, known: Sequence[Term]) -> Iterator[str]:
     a picture's translated label, or name an identifier, and most terms have other meanings."""
     if entry.same:
         return
-    code: Callable[[str], Iterable[str]] = QUOTED.findall if entry.plain else markup.code
+
+    def code(text: str) -> Iterable[str]:
+        return QUOTED.findall(text) if entry.plain else markup.code(text)
+
     yield from _differences("code", code(entry.plural or entry.english), code(entry.translation))
     english, chinese = _prose(entry, entry.english), _prose(entry, entry.translation)
     if lost := sorted(set(NUMBER.findall(english)) - set(re.findall(r"\d+(?:[.,]\d+)*", chinese))):
