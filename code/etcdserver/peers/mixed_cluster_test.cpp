@@ -119,9 +119,9 @@ TEST(LearnerUpdate, IsAppliedAsTheEtcdsApplyIt) {
     state.applyConfChange({.changes = {{ConfChangeAddLearnerNode, 9}}}, ofRaft);
     state.applyConfChange({.changes = {{ConfChangeUpdateNode, 9}}, .context = context},
                           ofRaft);
-    const bool isLearner = cluster.members().at(0).isLearner;
-    EXPECT_EQ(state.needsSnapshot.load(), !isLearner);
-    return isLearner;
+    const bool isOfEtcd = std::string(context).find("isLearner") == std::string::npos;
+    EXPECT_EQ(state.needsSnapshot.load(), isOfEtcd);
+    return cluster.members().at(0).isLearner;
   };
   const char* const ofEtcd = R"({"id":9,"peerURLs":["http://a:1"]})";
   EXPECT_FALSE(isLearnerAfter(ofEtcd, true));
