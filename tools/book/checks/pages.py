@@ -64,7 +64,8 @@ def ensure_pages() -> None:
             return
         done = _build(fresh=True)
     if not done.ok:
-        raise Refusal(f"the pages were not built:\n{done.tail(20)}", "./book test --only book")
+        log = _sphinx_outcome(done).log
+        raise Refusal(f"the pages were not built:\n{log}", "./book test --only book")
 
 
 def ensure_products(*names: str) -> None:

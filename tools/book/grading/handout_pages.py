@@ -64,7 +64,7 @@ def answers(exercise: Exercise) -> list[str]:
 
 def shown_code(history: History, slug: str, hidden: Sequence[Task]) -> str:
     """Returns the code on a chapter's page without whitespace, with both sides of each diff."""
-    left = [withheld.redact(one, history, hidden)[0] for one in _excerpts(history, slug)]
+    left = [withheld.redact(one, history, hidden)[0] for one in excerpts_of(history, slug)]
     return "\n".join(
         handout.plain("".join(row.text for row in one.rows if row.kind != side))
         for one in left
@@ -73,7 +73,7 @@ def shown_code(history: History, slug: str, hidden: Sequence[Task]) -> str:
 
 
 @cache
-def _excerpts(history: History, slug: str) -> list[excerpts.Excerpt]:
+def excerpts_of(history: History, slug: str) -> list[excerpts.Excerpt]:
     chapter = history.story.chapter(slug)
     return [
         excerpts.build(

@@ -1,7 +1,7 @@
 """Which excerpts are preceded by the offer of an exercise."""
 
-from test_course import ROOT, shown
-
+from book.common.paths import ROOT
+from book.grading.handout_pages import excerpts_of
 from bookext import try_first
 from weave.trees.history import History
 
@@ -10,7 +10,7 @@ def offered(slug):
     history = History(ROOT)
     return [
         (exercise.id, name)
-        for excerpt in shown(history, history.story.chapter(slug))
+        for excerpt in excerpts_of(history, slug)
         for exercise in try_first.fills(history.story, slug)
         if (name := try_first.revealed_function(exercise, excerpt, history))
     ]
