@@ -154,7 +154,8 @@ def test_the_terminal_and_the_text_lead_to_the_same_page_after_the_last_step(pra
     loop._tell(STEPS[-1], judge.Verdict(True, []), untouched=False)
     printed = capsys.readouterr().out
     assert steps.ONWARD in printed and "./book start" not in printed
-    assert re.findall(r":doc:`/(.*?)`", page(STEPS[-1]).split("\n\n")[-1]) == [steps.ONWARD]
+    text = page(STEPS[-1]).partition("\n\n.. for-teachers::")[0]
+    assert re.findall(r":doc:`/(.*?)`", text.split("\n\n")[-1]) == [steps.ONWARD]
 
 
 def test_a_reset_picks_up_a_later_fix_of_the_previous_step(practice):
