@@ -130,7 +130,7 @@ void HttpCall::answer(HttpResponse response) {
   }
 #endif
   exchange->response = std::move(response);
-  MHD_resume_connection(exchange->connection);  // may destroy `exchange`
+  exchange->loop->post([exchange] { MHD_resume_connection(exchange->connection); });
 }
 
 }  // namespace raftnet

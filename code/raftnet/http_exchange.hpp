@@ -16,6 +16,7 @@
 #if STAGE >= API
 #include "raftnet/http2_stream.hpp"
 #endif
+#include "raftnet/http_loop.hpp"
 #include "raftnet/http_server.hpp"
 
 namespace raftnet {
@@ -34,6 +35,7 @@ struct Exchange {
   /// Replaces `connection` over HTTP/2, where the HttpCall owns the Exchange.
   std::unique_ptr<Http2Stream> stream = {};
 #endif
+  HttpLoop* loop = nullptr;  ///< The loop that serves `connection`.
 };
 
 /// Returns a request without parameters or a body. `path` is percent-encoded.

@@ -79,9 +79,12 @@ struct HttpServer::Daemon {
     }
     if (evictor.joinable()) evictor.join();
     for (const int socket : unadopted) ::close(socket);
-    handle = nullptr;  // joins the workers, which may still be waking the library
+    handle = nullptr;  // joins the workers
+    loop.stop();
     MHD_stop_daemon(library);
   }
+
+  bool startLoop() { return library != nullptr && loop.start(library); }
 
   // Called after the headers, for each part of the body, and when the body is complete.
   static MHD_Result onRequest(void* self, MHD_Connection* connection, const char* url,
@@ -157,6 +160,7 @@ struct HttpServer::Daemon {
       connections.markBusy(socketOf(exchange.connection));
       ++calls;
     }
+    exchange.loop = &loop;
     MHD_suspend_connection(exchange.connection);
     handle(startCall(exchange));
     return MHD_YES;
@@ -186,6 +190,7 @@ struct HttpServer::Daemon {
     const csp::MutexLock locked(daemon.lock);
     if (!hasStarted) {
       daemon.connections.remove(socket);  // the library closes the socket after this call
+      daemon.loop.post([] {});  // a library that was full listens again in its next run
       daemon.changed.notify_all();
     } else if (daemon.isClosing) {
       discardInput(socket);
@@ -253,15 +258,18 @@ struct HttpServer::Daemon {
   }
 
   // The library closes the socket if it cannot accept it.
-  void addToLibrary(int socket) const {
-    sockaddr nowhere{};
-    nowhere.sa_family = AF_UNIX;
-    MHD_add_connection(library, socket, &nowhere, sizeof(nowhere));
+  void addToLibrary(int socket) {
+    loop.post([this, socket] {
+      sockaddr nowhere{};
+      nowhere.sa_family = AF_UNIX;
+      MHD_add_connection(library, socket, &nowhere, sizeof(nowhere));
+    });
   }
 
   Handle handle;
   std::unique_ptr<Certificates> certificates;  // null without TLS
   MHD_Daemon* library = nullptr;
+  HttpLoop loop;
   unsigned maxConnections = mostConnections();
   csp::Atomic<bool> passesRejections = false;
   std::size_t bufferedBodyBytes = 0;  // used only by the I/O thread
@@ -286,7 +294,7 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
                                                            const rafthttp::TlsInfo& tls) {
   auto daemon = std::make_unique<Daemon>();
   daemon->handle = std::move(handle);
-  unsigned how = MHD_USE_EPOLL_INTERNAL_THREAD | MHD_USE_TURBO | MHD_ALLOW_SUSPEND_RESUME;
+  unsigned how = MHD_USE_EPOLL | MHD_USE_TURBO | MHD_ALLOW_SUSPEND_RESUME;
   const bool isSecret = rafthttp::isTlsUrl(url);
   if (isSecret) {
     auto certificates = Certificates::open(tls);
@@ -308,8 +316,8 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
       MHD_OPTION_END);
-  if (daemon->library == nullptr) {
-    ::close(*socket);
+  if (daemon->library == nullptr) ::close(*socket);
+  if (!daemon->startLoop()) {
     return make_error_code(std::errc::resource_unavailable_try_again);
   }
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(daemon)));
@@ -328,7 +336,7 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(
   daemon->handle = std::move(handle);
   daemon->mostBytes = mostBytes;
   const unsigned how =
-      MHD_USE_EPOLL_INTERNAL_THREAD | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
+      MHD_USE_EPOLL | MHD_ALLOW_SUSPEND_RESUME | MHD_USE_NO_LISTEN_SOCKET;
   const unsigned unlimited = INT_MAX;  // the library would close a socket; adopt() waits
   daemon->library = MHD_start_daemon(
       how, 0, nullptr, nullptr, &Daemon::onRequest, daemon.get(),         //
@@ -337,7 +345,7 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
       MHD_OPTION_END);
-  if (daemon->library == nullptr) {
+  if (!daemon->startLoop()) {
     return make_error_code(std::errc::resource_unavailable_try_again);
   }
   return std::unique_ptr<HttpServer>(new HttpServer(std::move(daemon)));

@@ -87,6 +87,32 @@ std::string statusOn(int socket) {
   return response.substr(response.find(' ') + 1, 3);
 }
 
+// The requests arrive while the handler blocks the server's thread. 128 events fill one
+// batch of the library, whose own wake-up may be one of them.
+TEST(HttpServer, ServesAFullBatchOfRequestsWithoutWaitingForAnother) {
+  for (const std::size_t count : {127U, 128U}) {
+    const auto blocked = csp::Channel<HttpCall>::make(1, "blocked");
+    const auto resume = csp::Channel<csp::Unit>::make(1, "resume");
+    const auto server = *HttpServer::open("http://127.0.0.1:0", [&](HttpCall call) {
+      if (call.request().path != "/block") return call.answer({});
+      blocked.send(std::move(call));
+      resume.recv();
+    });
+    std::vector<int> sockets;
+    while (sockets.size() < count) sockets.push_back(connectTo(server->port()));
+    EXPECT_EQ(statusOn(post(server->port(), "/", 0)), "200");  // all are accepted now
+    const int blocker = post(server->port(), "/block", 0);
+    HttpCall held = *blocked.recv();
+    for (const int socket : sockets) write(socket, "GET / HTTP/1.0\r\n\r\n");
+    resume.send({});
+    pollfd response{.fd = sockets.front(), .events = POLLIN, .revents = 0};
+    EXPECT_EQ(::poll(&response, 1, 30'000), 1) << count << " requests";
+    held.answer({});
+    sockets.push_back(blocker);
+    for (const int socket : sockets) EXPECT_EQ(statusOn(socket), "200");
+  }
+}
+
 TEST(HttpServer, RejectsLargeBodiesWhileItBuffersTooManyBytes) {
   constexpr std::size_t kMiB = 1U << 20U;
   const auto entered = csp::Channel<csp::Unit>::make(1, "entered");

@@ -135,7 +135,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
         ),
         _deep(
             "released-api",
-            "programs that use every header and name of a0ba98ca and c7098299 still build",
+            "programs that use every header and name of the earlier releases still build",
             installed.released_api,
             (*TREE, "tools/package", "tools/book/packing"),
             needs=("shipped",),
