@@ -107,11 +107,10 @@ Error Server::moveLeader(const csp::Context& ctx, raft::NodeId transferee) {
 
 #endif
 #if STAGE >= JOIN_ETCD
-// The members could disagree about the promotion of an undecided learner. A learner that
-// is listed as a voter would let the Cluster remove the last of Raft's voters.
+// The followers would hold back a change that depends on an undecided learner. A learner
+// that is listed as a voter would let the Cluster remove the last of Raft's voters.
 Error Server::checkUpdatedLearners(raftpb::ConfChangeType type, raft::NodeId id) const {
-  const bool isUndecided = cluster_.undecidedLearners().contains(id);
-  if (type == raftpb::ConfChangeType::ConfChangeAddNode && isUndecided) {
+  if (dependsOnUndecided({type, id}, cluster_.undecidedLearners())) {
     return ChangeRejection::UndecidedLearner;
   }
   if (type == raftpb::ConfChangeType::ConfChangeRemoveNode &&

@@ -222,6 +222,15 @@ TEST_F(Conversion, UpdatedLearnerIsDecidedIfEtcdsDatabaseStillListsALearner) {
   EXPECT_THAT(result.storeV2, testing::Not(HasSubstr("undecidedLearners")));
 }
 
+TEST_F(Conversion, UpdatedLearnerIsUndecidedWhateverTheDatabaseOfEtcd35Lists) {
+  history = TestHistory({3, 5});
+  history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
+  const raft::Index last = history.change(ConfChangeType::ConfChangeUpdateNode, 3);
+  stopEtcd(0, last, last);
+  ASSERT_EQ(fromEtcd(), "");
+  EXPECT_THAT(result.storeV2, HasSubstr("undecidedLearners"));
+}
+
 TEST_F(Conversion, PromotionOfAnUpdatedLearnerMustBeInASnapshot) {
   history.change(ConfChangeType::ConfChangeAddLearnerNode, 3);
   history.change(ConfChangeType::ConfChangeUpdateNode, 3);

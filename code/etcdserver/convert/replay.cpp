@@ -176,8 +176,10 @@ class Replayer {
     cluster_.apply(change);
     if (cluster_.omitsLearnerFlag(change)) {
       const raft::NodeId id = change.changes.front().nodeId;
-      const bool isApplied = index <= source_.consistentIndex;
-      cluster_.setUndecided(id, !isApplied || !source_.learnerIds.contains(id));
+      // etcd 3.5.1 to 3.5.19 does not write a member's update to its database.
+      const bool isStored =
+          index <= source_.consistentIndex && cluster_.version() > server::kEtcd35;
+      cluster_.setUndecided(id, !isStored || !source_.learnerIds.contains(id));
     }
     return true;
   }

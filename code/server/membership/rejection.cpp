@@ -24,8 +24,8 @@ class ChangeRejectionCategory final : public std::error_category {
         return "re-configuration failed due to not enough started members";
 #if STAGE >= JOIN_ETCD
       case ChangeRejection::UndecidedLearner:
-        return "an etcd of an unknown release has updated this learner; start that etcd, "
-               "or remove the learner and add it again";
+        return "an etcd of an unknown release has updated a learner; start that etcd, "
+               "or remove that learner and add it again";
 #endif
     }
     return "unknown error " + std::to_string(code);

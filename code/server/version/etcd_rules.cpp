@@ -11,6 +11,13 @@
 
 namespace server {
 
+bool dependsOnUndecided(const raftpb::ConfChangeSingle& change,
+                        const std::set<raft::NodeId>& undecided) {
+  using enum raftpb::ConfChangeType;
+  if (change.type == ConfChangeAddNode) return undecided.contains(change.nodeId);
+  return change.type == ConfChangeAddLearnerNode && !undecided.empty();
+}
+
 // One known release suffices, because etcds that differ from each other diverge anyway.
 std::optional<bool> EtcdRules::ask(EtcdFix fix, std::optional<raft::Index> index) {
   const bool mayWait = fix != EtcdFix::LearnerUpdate;
@@ -65,7 +72,8 @@ bool EtcdRules::prepareFor(const raftpb::Message& m) {
   const auto version = sender == peers.end() ? std::nullopt : askPeer(*sender);
   const bool hasResponded =
       version && (version->program != PeerProgram::Raftetcd || copyReleasesOf(*sender));
-  if (!hasResponded) askAllPeers();
+  // A witness does not ask its peers in the background.
+  if (!hasResponded || (isWitness_ && !areKnown())) askAllPeers();
   const bool isPrepared = hasResponded || !etcds().empty();
   constexpr int kMaxDrops = 3;
   const csp::MutexLock lock(lock_);
@@ -73,9 +81,8 @@ bool EtcdRules::prepareFor(const raftpb::Message& m) {
   return dropsInARow_ == 0;
 }
 
-// The two rules disagree on whether an undecided learner can be promoted, and on whether
-// it leaves room for another learner. The undecided learners are known only after the
-// earlier changes have been applied, and the leader has committed all of those.
+// The undecided learners are known only after the earlier changes have been applied, and
+// the leader has committed all of those.
 bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
   using enum raftpb::ConfChangeType;
   const bool isAppend = m.type == raftpb::MessageType::MsgApp;
@@ -89,7 +96,7 @@ bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
     for (const auto& [type, id] : change->changes) {
       if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
       if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;
-      if (type == ConfChangeAddNode ? undecided.contains(id) : !undecided.empty()) {
+      if (dependsOnUndecided({type, id}, undecided)) {
         warnOfHeldEntry(entry.index);
         return true;
       }
@@ -153,11 +160,13 @@ std::vector<Release> EtcdRules::etcds(std::optional<raft::Index> index) const {
   return known;
 }
 
-// A member that has never started has applied nothing, so its program does not matter.
+// A member that has never started has applied nothing, so its program does not matter. A
+// witness skips the entries that publish client URLs, so it counts every voter.
 bool EtcdRules::hasUnknownPeer() const {
   const EtcdReleases::ById stored = releases_.all();
   return std::ranges::any_of(peersToAsk(), [&](const MemberInfo& peer) {
-    return !peer.clientUrls.empty() && !stored.contains(peer.id) && !isNoEtcd(peer.id);
+    const bool hasStarted = !peer.clientUrls.empty() || (isWitness_ && !peer.isLearner);
+    return hasStarted && !stored.contains(peer.id) && !isNoEtcd(peer.id);
   });
 }
 

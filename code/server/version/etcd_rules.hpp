@@ -10,6 +10,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <utility>
 #include <vector>
 
@@ -23,14 +24,23 @@ namespace server {
 /// The path on the peer port at which raftetcd serves EtcdReleases::encode().
 inline constexpr const char* kEtcdReleasesPath = "/raftetcd/etcd-releases";
 
+/// Returns whether etcd's release decides the outcome of `change`. The two rules disagree
+/// on whether an `undecided` learner can be promoted, and whether another can be added.
+bool dependsOnUndecided(const raftpb::ConfChangeSingle& change,
+                        const std::set<raft::NodeId>& undecided);
+
 /// Learns the releases of a member's etcd peers. Any thread may call it.
 class EtcdRules {
  public:
   using Peers = std::function<std::vector<MemberInfo>()>;  ///< Returns the current peers.
 
   /// `config` and `cluster` must outlive this object.
-  EtcdRules(const rafthttp::Config& config, const Cluster& cluster, Peers peers)
-      : config_(config), cluster_(cluster), peers_(std::move(peers)) {}
+  EtcdRules(const rafthttp::Config& config, const Cluster& cluster, Peers peers,
+            bool isWitness = false)
+      : config_(config),
+        cluster_(cluster),
+        peers_(std::move(peers)),
+        isWitness_(isWitness) {}
 
   /// Returns whether a peer is an etcd without `fix`, or nothing if no peer is an etcd.
   /// Unless areKnown(), it logs a warning and returns false. It first asks the peers,
@@ -75,6 +85,7 @@ class EtcdRules {
   const rafthttp::Config& config_;
   const Cluster& cluster_;
   const Peers peers_;
+  const bool isWitness_;
   EtcdReleases releases_;
   mutable csp::AnnotatedMutex lock_;
   std::map<raft::NodeId, PeerProgram> programs_ RAFT_GUARDED_BY(lock_);  // as reported

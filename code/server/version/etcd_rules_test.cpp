@@ -93,10 +93,12 @@ class BesideAnEtcd : public ScriptedServer {
   bool listsLearner() { return server_->members().back().isLearner; }
   bool hasWarned() { return hasLogged("no etcd has reported its release"); }
 
+  Error propose(ConfChangeType type, NodeId id) { return propose(type, member(id)); }
+
   // The deadline ends the test if the change is proposed, because no leader commits it.
-  Error propose(ConfChangeType type, NodeId id) {
+  Error propose(ConfChangeType type, const MemberInfo& subject) {
     const auto [soon, cancel] = csp::withTimeout({}, std::chrono::seconds(30));
-    return server_->changeMembers(soon, type, member(id));
+    return server_->changeMembers(soon, type, subject);
   }
 
   raft::Index last_ = kSnapshotIndex;
@@ -176,6 +178,15 @@ TEST_F(BesideAnEtcd, ALearnerStaysUndecidedIfTheEtcdLeavesWithoutReporting) {
   storeAtPeer(21);
   commit(3, promotion());
   EXPECT_EQ(voters(), (Ids{1, 3}));
+}
+
+TEST_F(BesideAnEtcd, NoSecondLearnerIsProposedBesideAnUndecidedOne) {
+  options_.limits.maxLearners = 2;
+  start();
+  commit(3, update());
+  const MemberInfo second{.id = 5, .peerUrls = {"http://127.0.0.1:1"}};
+  EXPECT_EQ(propose(ConfChangeType::ConfChangeAddLearnerNode, second),
+            ChangeRejection::UndecidedLearner);
 }
 
 TEST_F(BesideAnEtcd, AWitnessGetsTheSameVotersAsAnOlderEtcd) {
@@ -266,6 +277,16 @@ TEST_F(RulesOfANewMember, AreTheNewestIfNoPeerKnowsTheRelease) {
   EXPECT_FALSE(rules_.areKnown());
   peers_.front().clientUrls.clear();
   EXPECT_EQ(ask(), std::nullopt) << "a member that has never started does not count";
+}
+
+TEST_F(RulesOfANewMember, ComeFromTheEtcdIfTheLeaderOfAWitnessStoresNoRelease) {
+  for (MemberInfo& each : peers_) each.clientUrls.clear();
+  EtcdRules witness(
+      options_.peer, cluster_, [this] { return peers_; }, true);
+  EXPECT_FALSE(witness.areKnown());
+  peer(2).reportVersion("3.5.21");
+  EXPECT_TRUE(witness.prepareFor(appendOf(3, update())));
+  EXPECT_EQ(witness.ask(EtcdFix::LearnerUpdate), true);
 }
 
 TEST_F(RulesOfANewMember, ComeFromAPeerWhileTheEtcdIsDown) {

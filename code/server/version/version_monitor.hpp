@@ -102,7 +102,8 @@ class VersionMonitor {
   std::map<raft::NodeId, PeerVersion> peerVersions_ RAFT_GUARDED_BY(versionsLock_);
   unsigned round_ = 0;  // only step() uses it
 #if STAGE >= JOIN_ETCD
-  EtcdRules etcdRules_{options_.peer, cluster_, [this] { return peersToSurvey(); }};
+  EtcdRules etcdRules_{options_.peer, cluster_, [this] { return peersToSurvey(); },
+                       !options_.limits.makesSnapshots};
 #endif
   csp::Thread surveyor_;
 };
