@@ -8,6 +8,7 @@ const PLAYGROUND = "docs/playground.html";
 async function succeeds(open, how) {
   const opened = await open(PLAYGROUND, how);
   const { page } = opened;
+  await page.clock.install();
   await page.getByRole("button", { name: "Let time pass" }).click();
   const crash = page.getByRole("button", { name: "Crash node 1" });
   await crash.evaluate((button) => button.scrollIntoView({ block: "center" }));
@@ -22,17 +23,19 @@ async function succeeds(open, how) {
       least: Math.min(...buttons.map((button) => button.offsetHeight)),
     };
   });
+  await page.clock.pauseAt(Date.now() + 1e6); // time now passes only in runFor
   await crash.click();
-  const began = performance.now();
-  await page.waitForFunction(() =>
-    [...document.querySelectorAll(".cluster-card")].some((card) => /leader/.test(card.textContent)),
-  );
-  const seconds = (performance.now() - began) / 1000;
+  const leader = page.locator(".cluster-card", { hasText: /leader/ });
+  let seconds = 0; // on the page's clock
+  do {
+    await page.clock.runFor(250);
+    seconds += 0.25;
+  } while (seconds < 10 && !(await leader.count()));
   const told = await page.locator(".play-aloud").innerText();
   await opened.close();
   return [
     ...opened.complaints,
-    seconds < 10 ? "" : `a new leader after ${seconds.toFixed(1)} s`,
+    seconds < 10 ? "" : "no node leads after ten seconds",
     /^Node [23] leads in term \d+\.$/.test(told) ? "" : `it is told: ${told}`,
     inSight.picture > 200 ? "" : `${inSight.picture} px of the picture are in sight`,
     inSight.least >= 32 ? "" : `a button is ${inSight.least} px high`,
