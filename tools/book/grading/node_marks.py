@@ -30,10 +30,15 @@ TEST_SECONDS, SECONDS_PER_SEED = 300, 6  # for one row of a rubric
 # The most lines that the feedback quotes from a compiler's output or a failure's events.
 MAX_LINES = 30
 MAX_LINE_CHARACTERS = 300
+MAX_PRINTED_LINES = 20  # in raftcheck's result
+MAX_STACK_LINES = 100
 MAX_DROPPED = 100  # the most files that the feedback names as left out
 MISSING = f"there is no folder with {node_sources.LAYOUTS}"
 BY_HAND = "look at the files, and enter the mark by hand"
-RETRY = "run the command again on an idle machine; if nothing changes, enter the provisional points"
+WHEN_IDLE = "run the command again on an idle machine; if nothing changes, "
+RETRY = f"{WHEN_IDLE}enter the provisional points"
+# The rules that a node can break by doing nothing, as it may after it has caught an error.
+STUCK = ("answers", "progress", "bounded-storage")
 # raftcheck's messages about a step that took too long.
 TIMEOUT = re.compile(r"did not finish a \w+ within|was silent for \d+ s|waited \d+ s for")
 Progress = Callable[[str], None]
@@ -196,25 +201,39 @@ class Tester:
             raise Refusal(problem, "run the command again") from None
         if result["result"] == "pass":
             return None
-        if result["result"] == "violation":
-            return self._described(result["failure"], chosen)
-        node_build.require_toolchain(self.project.kind, self.box)
-        return self._diagnosed(result["failure"], chosen)
+        return self._diagnosed(result["failure"], result["result"] == "violation", chosen)
 
-    def _diagnosed(self, failure: dict[str, Any], chosen: range) -> Failure:
-        """Describes a crash or a protocol error, and decides whether it needs a review."""
-        described, project = self._described(failure, chosen), self.project
+    def _diagnosed(self, failure: dict[str, Any], is_violation: bool, chosen: range) -> Failure:
+        """Describes a failure. It is final only if running nodes broke a rule, and there is no
+        sign that they had survived an error."""
+        described, project, log = self._described(failure, chosen), self.project, self._log(failure)
+        if is_violation:
+            cause = node_causes.of_survived_error(project, log, failure["rule"] in STUCK)
+            problem = f"the node breaks the rule `{failure['rule']}`"
+            return _withheld(described, project, problem, *cause) if cause else described
+        node_build.require_toolchain(project.kind, self.box)
         if TIMEOUT.search(failure["message"]):
-            concern = f"a node took more than {STEP_SECONDS} s for one step"
-            return replace(described, concern=concern, remedy=RETRY)
+            problem = f"a node took more than {STEP_SECONDS} s for one step"
+            if cause := node_causes.of_survived_error(project, log, is_stuck=True):
+                return _withheld(described, project, problem, cause[0], WHEN_IDLE + cause[1])
+            return replace(described, concern=problem, remedy=RETRY)
         lines = [*failure["printed"], failure["message"]]
         inputs = ((self.scratch / name).read_bytes() for name in failure["inputs"])
         if all(received.count(b"\n") <= 1 for received in inputs):  # no node got past `init`
             cause = node_causes.likeliest(project, lines)
             return _withheld(described, project, "the node does not start", *cause)
-        if known := node_causes.known(project, lines):
-            return _withheld(described, project, "the node may fail only in the grader", *known)
-        return described
+        if len(failure["printed"]) == MAX_PRINTED_LINES and node_causes.first_error(lines) is None:
+            lines = [*log[-MAX_STACK_LINES:], failure["message"]]  # the error precedes its stack
+        cause = node_causes.of_crash(project, lines)
+        return _withheld(described, project, "the node fails after its start", *cause)
+
+    def _log(self, failure: dict[str, Any]) -> list[str]:
+        """Returns the lines that the nodes printed in the failing run."""
+        lines = failure["printed"]
+        if failure["page"]:
+            file = (self.scratch / failure["page"]).with_name("stderr.txt")
+            lines = file.read_text(encoding="utf-8", errors="replace").splitlines()
+        return [line[:MAX_LINE_CHARACTERS] for line in lines if line.strip()]
 
     def _described(self, failure: dict[str, Any], chosen: range) -> Failure:
         # raftcheck starts with fixed runs that do not depend on the seed, so any chosen seed

@@ -164,6 +164,9 @@ FailureFiles writeFailure(const std::string& directory, const Recording& recordi
   write(files.page, replaced(embeddedFiles().at("page/failure.html"), "@TRACE@", trace));
   write(files.schedule, saveSchedule(recording.schedule));
   write(files.trace, traceOf(recording));
+  std::string printed;
+  for (const RecordedStep& step : recording.steps) printed += step.printed;
+  write(folder / "stderr.txt", printed);
   for (int node = 0; node < recording.schedule.nodes; ++node) {
     std::vector<std::string>& paths = files.inputs.emplace_back();
     for (const std::string& lines : inputsOf(recording, node)) {

@@ -1,4 +1,4 @@
-"""Unusual layouts are graded, and a project that never ran is withheld with its cause."""
+"""Unusual layouts are graded, and a failure that the grader may have caused is withheld."""
 
 import csv
 import json
@@ -6,8 +6,8 @@ import shutil
 
 import pytest
 
-from book.grading import batch, sandbox
-from book.tests.project.design.generated_class import correct, edited, hand_in, inside
+from book.grading import batch, node_marks, sandbox
+from book.tests.project.design.generated_class import correct, edited, hand_in, inside, starter
 
 pytestmark = pytest.mark.skipif(
     not (shutil.which("go") and shutil.which("javac") and sandbox.find().uses_bubblewrap),
@@ -48,6 +48,15 @@ def on_request(line):
     return edited(PYTHON, "glue.py", "node.on_request(", f"{line}; node.on_request(")
 
 
+def catching(line: str, handler: str) -> dict[str, str]:
+    lines = ["try:", f"    {line}", "except Exception as error:", f"    {handler}", "else: "]
+    call = "node.on_request("
+    return edited(starter("python"), "glue.py", call, ("\n" + " " * 16).join(lines) + call)
+
+
+WRONG_ANSWER = "host.reply({**body, 'client': sender}, {'type': 'read_ok', 'value': -1})"
+GO_REPLY = "n.host.Reply(request, n.execute(request))"
+GO_WITH_OS = edited(GO, "node.go", "package main\n", 'package main\nimport "os"\n')
 WITH_LIBRARY = starting_with("import graphs.node") | ENVIRONMENT
 LAYOUTS = {
     "tarball": {"anna.tar.gz": inside("raft", PYTHON)},
@@ -78,6 +87,11 @@ WITHHELD = {
     "syntax": (starting_with("future syntax"), "SyntaxError", "newer language"),
     "import": (starting_with("from typing import Future"), "has Python 3.", "newer language"),
     "later import": (on_request("os.future()"), "no attribute 'future'", "newer language"),
+    "later keyword": (on_request("''.replace('', '', future=1)"), "keyword", "newer language"),
+    "later exit": (on_request("sys.exit('I need jq')"), "I need jq", "another system"),
+    "long stack": (on_request("sys.exit('panic: no jq' + '\\nf()' * 30)"), "no jq", "by hand"),
+    "later signal": (on_request("os.abort()"), "status 134", "another system"),
+    "later output": (on_request("os.write(1, b'no jq\\n')"), "no jq", "to standard error"),
     "library": (starting_with("import graphs"), "No module named 'graphs'", "install it"),
     "log file": (starting_with("open('raft.log', 'w')"), "raft.log", "only to /tmp"),
     "banner": (starting_with("print('hello')"), "hello", "to standard error"),
@@ -93,6 +107,39 @@ WITHHELD = {
         "Field.h: No such file",
         "rename field.h to Field.h",
     ),
+}
+# Failures that look like ordinary bugs, although the node passes on the student's computer.
+AMBIGUOUS = {
+    "variable": (on_request("os.environ['USER']"), "os.environ['USER']", "usually a bug"),
+    "assertion": (on_request("assert os.access('.', os.W_OK)"), "assert os.", "usually a bug"),
+    "nil": (
+        edited(GO_WITH_OS, "node.go", GO_REPLY, f'f, _ := os.Create("a"); f.Name(); {GO_REPLY}'),
+        'os.Create("a")',
+        "usually a bug",
+    ),
+    "logged": (catching("open('a', 'w')", "print(error)"), "Read-only", "only to /tmp"),
+    "logged at the start": (
+        edited(
+            catching("1 / 0", WRONG_ANSWER),
+            "node.py",
+            "from glue",
+            "import os; os.system('jq9')\nfrom glue",
+        ),
+        "jq9: not found",
+        "install it",
+    ),
+    "logged in own words": (catching("os.future()", "print('oh dear')"), "oh dear", "hides"),
+    "swallowed": (catching("os.future()", "pass"), "except Exception", "hides"),
+    "step without an end": (
+        catching("import graphs", "print(error); continue"),
+        "No module named 'graphs'",
+        "idle machine",
+    ),
+}
+FINAL = {
+    "wrong answer": catching("1 / 0", f"print('sent', dict(type='error')); {WRONG_ANSWER}"),
+    "no answer": edited(starter("python"), "node.py", "self.host.reply(", "print('catch up', "),
+    "go starter": starter("go"),
 }
 
 
@@ -125,8 +172,19 @@ def test_a_project_that_cannot_run_is_withheld_with_its_cause(tmp_path, name):
     assert "provisional" not in row["what to do"]
 
 
-def test_a_crash_on_a_request_is_final_and_the_feedback_names_what_was_left_out(tmp_path):
-    files = on_request("{}[1]") | {"old.o": "", "target/a": "", "run.log": "x" * 1_000_001}
+@pytest.mark.parametrize("name", AMBIGUOUS)
+def test_an_ambiguous_failure_is_withheld_with_its_evidence(tmp_path, monkeypatch, name):
+    if name == "step without an end":
+        monkeypatch.setattr(node_marks, "STEP_SECONDS", 5)
+    files, problem, remedy = AMBIGUOUS[name]
+    points, _, (row,) = graded(tmp_path, {"anna": files})
+    assert (points, row["provisional points"]) == ("", "0")
+    assert problem in row["problem"] and remedy in row["what to do"]
+
+
+@pytest.mark.parametrize("name", FINAL)
+def test_a_broken_rule_is_final_and_the_feedback_names_what_was_left_out(tmp_path, name):
+    files = FINAL[name] | {"old.o": "", "target/a": "", "run.log": "x" * 1_000_001}
     points, feedback, review = graded(tmp_path, {"anna": files})
     assert (points, review) == ("0", [])
     assert "The grader left out: old.o, run.log, target/" in feedback
