@@ -35,19 +35,19 @@ async function playRuns(page) {
 function outside(edge) {
   const { Reveal } = window;
   const overflowing = [];
-  const selector = "h1, h2, p, li, svg.st, .s-picture svg, figure";
+  const selector = "h1, h2, p, li, pre, svg.st, .s-picture svg, figure";
   for (let number = 0; number < Reveal.getTotalSlides(); number++) {
     Reveal.slide(number);
     const slide = Reveal.getCurrentSlide();
-    const shown = [...slide.querySelectorAll(selector)].filter((part) => !part.closest(".notes"));
+    const shown = [...slide.querySelectorAll(selector)].filter((part) => part.checkVisibility());
     const boxes = shown.map((part) => part.getBoundingClientRect()).filter((box) => box.height);
-    const code = slide.querySelector("pre");
+    const code = [...slide.querySelectorAll("pre")];
     if (!boxes.length) overflowing.push(`slide ${number + 1} is empty`);
     else if (
       Math.min(...boxes.map((box) => box.top)) < 0 ||
       Math.max(...boxes.map((box) => box.bottom)) > innerHeight - edge ||
       Math.max(...boxes.map((box) => box.right)) > innerWidth - edge ||
-      code?.scrollWidth > code?.clientWidth + edge
+      code.some((listing) => listing.scrollWidth > listing.clientWidth + edge)
     )
       overflowing.push(`slide ${number + 1} overflows`);
   }

@@ -207,6 +207,48 @@ def test_a_primer_shows_its_run_but_no_solution():
     assert "play/animation/start.js" in slides.page("", "<cluster-run>", [], "")
 
 
+def primer(*parts):
+    """Returns the slides of a primer's section. A string stands for a paragraph."""
+    body = (nodes.paragraph("", part) if isinstance(part, str) else part for part in parts)
+    return deck_primer.slides(page(nodes.paragraph("", "Opening."), section("Votes", *body)))[1:]
+
+
+def words_on(found):
+    return [re.findall(r"\w+", " ".join(n.astext() for n in s.lead + s.shown)) for s in found]
+
+
+def playing():
+    return make("figure", raw("<run>"), class_="scene")
+
+
+@pytest.mark.parametrize(("before", "after"), [("Watch.", "Boxes."), ("请看。", "方框。")])
+def test_a_run_shares_its_slide_with_the_paragraphs_around_it(before, after):
+    found = primer(before, playing(), after, "More.\n" * 20)
+    assert words_on(found) == [[before[:-1], "run", after[:-1]], ["More"] * 20]
+
+
+@pytest.mark.parametrize("colon", [":", "："])
+def test_a_short_listing_shares_its_slide_with_the_text_around_it(colon):
+    code = nodes.literal_block("", "code", language="cpp")
+    found = primer(playing(), f"Given{colon}", code, "Why.")
+    assert words_on(found) == [["run"], ["Given", "code", "Why"]]
+
+
+def test_measured_results_are_shown_with_the_text_about_them():
+    table = nodes.container("", nodes.literal_block("", "33", language="text"), classes=["b-run"])
+    found = primer("Counts:", raw("<details>"), table, raw("</details>"), "Slow.")
+    assert words_on(found) == [["Counts", "33", "Slow"]]
+
+
+def test_the_text_of_a_section_fills_its_slides_evenly():
+    found = primer(*("Line.\n" * count for count in (4, 3, 2, 6)))
+    assert list(map(len, words_on(found))) == [7, 8]
+
+
+def test_forty_chinese_characters_take_two_lines():
+    assert [deck_primer.lines([nodes.paragraph("", t)]) for t in ("ab" * 40, "字" * 40)] == [1, 2]
+
+
 def test_links_lead_from_the_deck_to_the_pages():
     moved = slides.relocated('<a href="#a"><a href="../glossary.html#b">', "docs/evening/store")
     assert moved == '<a href="../docs/evening/store.html#a"><a href="../docs/glossary.html#b">'
