@@ -487,7 +487,7 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "handouts",
-            "no sheet contains its own or later answers, except for the listed overlaps",
+            "no handout of a syllabus contains the answers to its own or to later sheets",
             handouts.check,
             BOOK + ("tools/book/grading", "tools/book/teaching", "tools/book/checks"),
             depth=Depth.ALL,

@@ -1,67 +1,80 @@
 """The check `handouts`: no sheet of a syllabus answers its own exercises or those of later sheets.
 
-Building every handout would take hours, so the check searches what a handout is made from: the
-exercises' files, the pages' text, the code that the pages show, and the player's files.
-`./book handout` searches the finished folder for the same answers.
+The check uses the search of `./book handout`, but saves a compilation and a Sphinx build for each
+sheet. It searches every source that an exercise's given/ can contain. It builds the students' pages
+once, with all answers withheld, and adds to each page the code that a sheet does not withhold.
 """
 
 from __future__ import annotations
 
+import json
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from book.checks.outcome import Context, Outcome, of_errors
+from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.paths import ROOT
-from book.exercises import model
 from book.grading import course as courses
 from book.grading import handout, handout_pages, plans
-from book.site import player
+from book.site import build
 from book.teaching import syllabus
 from weave.trees.history import History
 
-# Exercises whose files cannot omit a later answer, in syllabi that must keep their released sheets.
-# `./book handout` warns about these.
-OVERLAPS = Path(__file__).with_name("handout_overlaps.txt")
+REMEDY = "Remove the answer, or list one of the two exercises in the syllabus's :without:."
 
 
 def check(_: Context) -> Outcome:
-    history, count = History(ROOT), 0
-    errors: list[str] = []
-    known = set(OVERLAPS.read_text(encoding="utf-8").splitlines())
+    history = History(ROOT)
     with tempfile.TemporaryDirectory() as scratch:
-        errors += [f"FAILED {leak}" for leak in player_leaks(Path(scratch))]
-        for name, plan in syllabus.named().items():
-            for sheet, text in plans.files(name, plan).items():
-                if sheet != plans.COMBINED:
-                    (file := Path(scratch, sheet)).write_text(text, encoding="utf-8")
-                    new = sorted(set(leaks(courses.load(file), history)) - known)
-                    errors += [f"FAILED {name}, {sheet}: {leak}" for leak in new]
-                    count += 1
-    return of_errors(count, errors, "\n".join(errors))
+        file, site = Path(scratch, "course.toml"), Path(scratch, handout.PAGES)
+        sheets = {name: _load(file, text) for name, text in _sheets()}
+        whole = _load(file, _combined(list(sheets.values())))
+        done = build.sphinx(site, Path(scratch, "doctrees"), course=file)
+        if not done.ok:
+            return broken(done.tail(20))
+        shared = handout.texts_in(site)
+    pages = {page: shared.pop(f"{page}.html") for page in handout_pages.main_pages(whole)}
+    errors = [f"FAILED every handout: {leak}" for leak in _found(whole, shared)]
+    for name, sheet in sheets.items():
+        errors += [f"FAILED {name}: {leak}" for leak in leaks(sheet, pages, history)]
+    return of_errors(len(sheets), errors, "\n".join([*errors, REMEDY]) if errors else "")
 
 
-def player_leaks(site: Path) -> Iterator[str]:
-    """Searches the scripts and recordings, which every handout has, for all answers."""
-    player.install(site, exercises=False)
-    files = (p for p in site.rglob("*") if p.is_file() and p.suffix not in handout.COMPILED)
-    texts = {str(path.relative_to(site)): handout.readings(path)[0] for path in files}
-    yield from _found(model.load_all(), texts)
+def _sheets() -> Iterator[tuple[str, str]]:
+    """Yields the name and the course file of each sheet of each syllabus."""
+    for name, plan in syllabus.named().items():
+        for sheet, text in plans.files(name, plan).items():
+            if sheet != plans.COMBINED:
+                yield f"{name}, {sheet}", text
 
 
-def leaks(course: courses.Course, history: History) -> Iterator[str]:
-    pages = (*handout_pages.main_pages(course), *handout_pages.EXTRA_PAGES)
-    texts = {page: handout.plain((ROOT / f"{page}.rst").read_text("utf-8")) for page in pages}
-    hidden = handout_pages.tasks(course, history)
-    for slug in course.chapters:
+def _load(file: Path, text: str) -> courses.Course:
+    file.write_text(text, encoding="utf-8")
+    return courses.load(file)
+
+
+def _combined(sheets: list[courses.Course]) -> str:
+    """Returns a course file with the chapters and exercises of all sheets."""
+    chapters = sorted({slug for sheet in sheets for slug in sheet.chapters})
+    ids = sorted({item.exercise.id for sheet in sheets for item in sheet.items})
+    tables = "".join(f'[[exercise]]\nid = "{name}"\n' for name in ids)
+    return f"chapters = {json.dumps(chapters)}\n{tables}"
+
+
+def leaks(sheet: courses.Course, pages: dict[str, str], history: History) -> list[str]:
+    """Searches one sheet's handout. `pages` has the text of the built pages."""
+    with tempfile.TemporaryDirectory() as scratch:
+        handout.write_texts(sheet, Path(scratch))
+        texts = handout.texts_in(Path(scratch))
+    own = [item.exercise for item in sheet.items if item.is_of_chapter]
+    texts |= {each.id: handout.supplied_text(each) for each in own}
+    texts |= {page: pages[page] for page in handout_pages.main_pages(sheet)}
+    hidden = handout_pages.tasks(sheet, history)
+    for slug in sheet.chapters:
         texts[f"chapters/{slug}"] += handout_pages.shown_code(history, slug, hidden)
-    own = [item.exercise for item in course.items if not item.milestone]
-    texts |= {each.id: handout.supplied_text(each) for each in own if not each.step}
-    yield from _found([*own, *course.later], texts)
+    return _found(sheet, texts)
 
 
-def _found(exercises: list[model.Exercise], texts: dict[str, str]) -> Iterator[str]:
-    for exercise in exercises:
-        for place, text in texts.items():
-            if any(answer in text for answer in handout_pages.answers(exercise)):
-                yield f"{place} contains the answer to {exercise.id}"
+def _found(course: courses.Course, texts: dict[str, str]) -> list[str]:
+    found = handout.leaks(course, texts)
+    return [f"{place} contains the answer to {exercise.id}" for place, exercise in found]

@@ -14,6 +14,7 @@ import re
 import tempfile
 import textwrap
 from collections.abc import Callable, Iterator, Sequence
+from functools import cache
 from pathlib import Path
 
 from book.common import terminal
@@ -73,10 +74,8 @@ def write(
             for number, item in enumerate(course.items):
                 step.at(number, len(course.items), item.exercise.id)
                 if item.is_of_chapter:
-                    _exercise(item.exercise, staging / item.exercise.id)
-                else:
-                    workspace.write(staging / item.exercise.id, {workspace.BRIEF: _brief(item)})
-            _write_top_level_files(course, staging)
+                    kit.write(item.exercise, staging / item.exercise.id)
+            write_texts(course, staging)
         build_pages(file, course.chapters, staging / PAGES)
         _reject_leaked_answers(course, staging)
         if directory.exists():
@@ -96,13 +95,20 @@ def write(
         )
 
 
-def _exercise(exercise: Exercise, folder: Path) -> None:
+def write_texts(course: Course, staging: Path) -> None:
+    """Writes the files that need neither a compiler nor Sphinx."""
+    for item in course.items:
+        files = _files(item.exercise) if item.is_of_chapter else {workspace.BRIEF: _brief(item)}
+        workspace.write(staging / item.exercise.id, files)
+    _write_top_level_files(course, staging)
+
+
+def _files(exercise: Exercise) -> dict[str, str]:
     companions = workspace.companions(exercise)
     companions[workspace.BRIEF] = companions[workspace.BRIEF].partition("\nThen run:\n")[0] + (
         f"\nThen, in the folder with README.md:\n\n    ./check {exercise.id}\n"
     )
-    workspace.write(folder, workspace.starter(exercise) | companions)
-    kit.write(exercise, folder)
+    return workspace.starter(exercise) | companions
 
 
 def _brief(item: Item) -> str:
@@ -196,28 +202,39 @@ def _duration(item: Item) -> str:
 
 
 def _reject_leaked_answers(course: Course, staging: Path) -> None:
-    """Raises a Refusal if a starter or a page contains the answer to another exercise. An answer
-    that is in a hint which the course hands out is allowed. If an exercise's own files answer a
-    later sheet, it only warns, because the exercise cannot be compiled without that code."""
-    texts = {
-        path.relative_to(staging): readings(path)
-        for path in sorted(staging.rglob("*"))
-        if path.is_file() and path.suffix not in COMPILED
-    }
+    """Raises a Refusal if a starter or a page contains the answer to another exercise. If an
+    exercise's own files answer a later sheet, it only warns, because the exercise cannot be
+    compiled without that code. No syllabus has such a pair, but a teacher's course file may."""
+    for path, exercise in leaks(course, texts_in(staging)):
+        leak = f"{path} contains the answer to {exercise.id}"
+        if exercise not in course.later:
+            raise Refusal(leak, "put these exercises in different assignments; nothing was written")
+        if path.startswith(f"{PAGES}/"):
+            raise Refusal(leak, "remove it from `later`; nothing was written")
+        terminal.warn(f"{leak} — award points for only one of the two exercises")
+
+
+def leaks(course: Course, texts: dict[str, str]) -> Iterator[tuple[str, Exercise]]:
+    """Yields the name of each text that answers an exercise of this or a later sheet, and that
+    exercise. An answer that is in a hint which the course hands out is allowed."""
     own = [(item.exercise, item.hints) for item in course.items if not item.milestone]
     for exercise, count in (*own, *((exercise, 0) for exercise in course.later)):
         hints = [plain(hint.replace("`", "")) for hint in exercise.hints]
         secret = [a for a in answers(exercise) if not any(a in hint for hint in hints[:count])]
-        remedy = "remove it from `later`"
         if exercise not in course.later:
             secret += [hint for hint in hints[count:] if len(hint) >= MIN_ANSWER_LENGTH]
-            remedy = "put these exercises in different assignments"
-        for path, found in texts.items():
-            if any(answer in text for answer in secret for text in found):
-                leak = f"{path} contains the answer to {exercise.id}"
-                if exercise not in course.later or path.parts[0] == PAGES:
-                    raise Refusal(leak, f"{remedy}; nothing was written")
-                terminal.warn(f"{leak} — award points for only one of the two exercises")
+        for name, text in texts.items():
+            if any(answer in text for answer in secret):
+                yield name, exercise
+
+
+def texts_in(folder: Path) -> dict[str, str]:
+    """Returns the searchable text of every file that is not compiled, by its relative path."""
+    return {
+        str(path.relative_to(folder)): "\n".join(readings(path))
+        for path in sorted(folder.rglob("*"))
+        if path.is_file() and path.suffix not in COMPILED
+    }
 
 
 def reveals_answer(one: Exercise, other: Exercise) -> bool:
@@ -226,14 +243,18 @@ def reveals_answer(one: Exercise, other: Exercise) -> bool:
     return any(answer in found for answer in answers(other))
 
 
+@cache
 def supplied_text(one: Exercise) -> str:
     """Returns the text of the files that come with an exercise, without whitespace."""
     texts = workspace.starter(one) | workspace.companions(one)
     if one.kind in ("fill", "hunt", "kill"):
-        # If the student edits a header, the handout also has the sources that include it.
-        kinds = (".hpp", ".cpp") if any(path.endswith(".hpp") for path in texts) else (".hpp",)
-        tree = workspace.tree(one.stage).items()
-        texts = {path: text for path, text in tree if path.endswith(kinds)} | texts
+        # If the student edits a header that the node includes, the handout also has the sources
+        # that must be compiled again. Only a build can tell which, so all sources count.
+        tree = workspace.tree(one.stage)
+        node = "".join(text for path, text in tree.items() if not path.endswith("_test.cpp"))
+        is_included = any(f'{Path(path).name}"' in node for path in texts if path.endswith(".hpp"))
+        kinds = (".hpp", ".cpp") if is_included else (".hpp",)
+        texts = {path: text for path, text in tree.items() if path.endswith(kinds)} | texts
     return plain("".join(texts.values()))
 
 
@@ -247,14 +268,16 @@ def readings(path: Path) -> list[str]:
     return [plain(html.unescape(re.sub(r"<[^>]*>", "", view))) for view in views]
 
 
-def answers(exercise: Exercise) -> Iterator[str]:
-    """Yields the passages that are in the solution but not in the starter, without whitespace."""
+@cache
+def answers(exercise: Exercise) -> tuple[str, ...]:
+    """Returns the passages that are in the solution but not in the starter, without whitespace."""
+    found = []
     starter, solution = workspace.starter(exercise), solutions.solution(exercise)
     for path, text in solution.items():
         solved, old = text.splitlines(), starter.get(path, "").splitlines()
         if path.endswith(".txt"):  # a scenario, whose single lines are too common to search for
             new = [at for at, line in enumerate(solved) if line not in old]
-            yield plain("\n".join(solved[new[0] : new[-1] + 1]))
+            found.append(plain("\n".join(solved[new[0] : new[-1] + 1])))
             continue
         whole, before = plain(text), plain(starter.get(path, ""))
         matcher = difflib.SequenceMatcher(None, old, solved, autojunk=False)
@@ -264,7 +287,8 @@ def answers(exercise: Exercise) -> Iterator[str]:
                     len(answer) < MIN_ANSWER_LENGTH or whole.count(answer) > 1 or answer in before
                 ):
                     first, last = max(0, first - 1), min(len(solved), last + 1)
-                yield answer
+                found.append(answer)
+    return tuple(found)
 
 
 def plain(text: str) -> str:

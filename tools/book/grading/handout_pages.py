@@ -12,7 +12,7 @@ from book.exercises.model import Exercise
 from book.grading import handout
 from book.grading.course import Course
 from book.teaching import milestones
-from weave.pages import coverage, excerpts, rst, withheld
+from weave.pages import breaks, coverage, excerpts, rst, withheld
 from weave.pages.withheld import Task
 from weave.trees.diff import ADDED, REMOVED
 from weave.trees.history import History
@@ -29,6 +29,7 @@ def main_pages(course: Course) -> list[str]:
     return [*found, *(milestones.PAGES if any(item.milestone for item in course.items) else ())]
 
 
+@cache
 def task(exercise: Exercise) -> Task:
     """Returns the code to withhold: a Fill's functions, a Hunt's files or a Kill's tests."""
     index = workspace.symbols(exercise.stage)
@@ -52,24 +53,41 @@ def tasks(course: Course, history: History) -> list[Task]:
     return found + [
         replace(task(exercise), label="Left out for another sheet", page="index", anchor="")
         for exercise in later
-        if exercise.chapter in course.chapters or any(a in code for a in answers(exercise))
+        if exercise.chapter in course.chapters or any(a in code for a in handout.answers(exercise))
     ]
-
-
-@cache
-def answers(exercise: Exercise) -> list[str]:
-    """Remembers `handout.answers`, which is slow, for a search of many sheets."""
-    return list(handout.answers(exercise))
 
 
 def shown_code(history: History, slug: str, hidden: Sequence[Task]) -> str:
     """Returns the code on a chapter's page without whitespace, with both sides of each diff."""
     left = [withheld.redact(one, history, hidden)[0] for one in excerpts_of(history, slug)]
-    return "\n".join(
-        handout.plain("".join(row.text for row in one.rows if row.kind != side))
+    shown = [
+        "".join(row.text for row in one.rows if row.kind != side)
         for one in left
         for side in (ADDED, REMOVED)
-    )
+    ]
+    shown += [
+        "".join(one.before)
+        for one in breaks_of(history, slug)
+        if not withheld.task_at(hidden, history, one.stage, one.file, one.line)
+    ]
+    return "\n".join(map(handout.plain, shown))
+
+
+@cache
+def breaks_of(history: History, slug: str) -> list[breaks.Break]:
+    chapter = history.story.chapter(slug)
+    return [
+        breaks.build(
+            history,
+            directive.argument,
+            directive.options["find"],
+            directive.options.get("replace", ""),
+            directive.options["dies"],
+            coverage.stage_of(history, directive.options.get("stage", ""), chapter),
+        )
+        for directive in rst.read(ROOT / chapter.page, ROOT).directives
+        if directive.name == "break-it"
+    ]
 
 
 @cache

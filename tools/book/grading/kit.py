@@ -67,7 +67,7 @@ def write(exercise: Exercise, folder: Path) -> None:
     """Writes given/ into an exercise's folder."""
     request, given = judge.question_of(exercise), folder / GIVEN
     manifest: dict[str, Any] = {"question": request, "files": list(workspace.starter(exercise))}
-    given.mkdir()
+    given.mkdir(parents=True)
     if "exercise" in request:
         request["exercise"].pop("why", "")
     if (prepared_paper := prepared.prepare(Paper(exercise))) is None:

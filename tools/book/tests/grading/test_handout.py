@@ -49,6 +49,14 @@ def test_the_handout_contains_no_answer(exercises, handout_dir):
             assert not [path for path, text in found.items() if answer in text]
 
 
+def test_supplied_text_covers_the_sources_that_students_receive(exercises, handout_dir):
+    """The check `handouts` relies on this, because it compiles nothing."""
+    for exercise in exercises:
+        given = texts(handout_dir / exercise.id / "given" / "code")
+        assert given
+        assert not [p for p, text in given.items() if text not in handout.supplied_text(exercise)]
+
+
 def test_the_container_installs_the_packages_of_the_readme(handout_dir):
     container = json.loads((handout_dir / ".devcontainer" / "devcontainer.json").read_text())
     assert container["name"] == "First sheet"

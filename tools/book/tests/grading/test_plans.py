@@ -1,5 +1,6 @@
 """Each syllabus of the pages is a course that can be handed out."""
 
+import re
 from functools import cache
 from itertools import permutations
 from pathlib import Path
@@ -44,7 +45,8 @@ RELEASED = Path(__file__).with_name("released_courses.txt").read_text().splitlin
 
 @pytest.mark.parametrize("name", dict.fromkeys(line.partition("/")[0] for line in RELEASED))
 def test_a_released_course_keeps_its_files_weeks_exercises_and_points(tmp_path, name):
-    """If a new exercise makes this test fail, list it in the syllabus's option `:without:`."""
+    """If a new exercise makes this test fail, list it in the syllabus's option `:without:`. A
+    released exercise may be listed there only if it overlaps with one that stays."""
     plans.write(name, tmp_path)
     lines = []
     for file in tmp_path.iterdir():
@@ -52,7 +54,24 @@ def test_a_released_course_keeps_its_files_weeks_exercises_and_points(tmp_path, 
         items = " ".join(f"{item.exercise.id}={item.points}" for item in loaded.items)
         items = f"{len(loaded.items)} exercises" if file.name == "course.toml" else items
         lines.append(f"{name}/{file.name} | {loaded.title} | {items}")
-    assert sorted(lines) == sorted(line for line in RELEASED if line.startswith(f"{name}/"))
+    released = [line for line in RELEASED if line.startswith(f"{name}/")]
+    old, new = weeks_and_points(released), weeks_and_points(lines)
+    assert new.items() <= old.items()
+    if new == old:
+        assert sorted(lines) == sorted(released)
+    for omitted in map(model.find, old.keys() - new.keys()):
+        week = old[omitted.id][0]
+        earlier = [model.find(other) for other in new if new[other][0] <= week]
+        assert any(handout.reveals_answer(other, omitted) for other in earlier), omitted.id
+
+
+def weeks_and_points(lines: list[str]) -> dict[str, tuple[int, str]]:
+    """Returns the week and the points of each exercise, by its ID."""
+    return {
+        name: (int(week), points)
+        for week, items in re.findall(r"week (\d+) \| (.*)", "\n".join(lines))
+        for name, points in re.findall(r"(\S+)=(\S+)", items)
+    }
 
 
 def test_fourteen_weeks_has_the_tutorial_the_store_and_the_project(tmp_path):

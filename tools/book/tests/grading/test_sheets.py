@@ -1,14 +1,16 @@
 """Generated sheets stand alone, and give away neither answers nor credentials."""
 
+from collections import defaultdict
 from html import escape
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
 from book.checks import handouts
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.exercises import steps, workspace
+from book.exercises import model, steps, workspace
 from book.grading import course, handout, handout_pages, origin, plans
 from book.teaching.syllabus import Row, Syllabus
 from weave.trees.history import History
@@ -83,17 +85,44 @@ def test_the_check_finds_a_later_answer_unless_the_page_withholds_it(
 ) -> None:
     loaded = course.load(sheet(tmp_path, f'chapters = ["elections"]\nlater = ["{VOTE}"]\n{STEP}'))
     history = History(ROOT)
-    assert not list(handouts.leaks(loaded, history))
+    assert not handouts.leaks(loaded, defaultdict(str), history)
     monkeypatch.setattr(handout_pages, "tasks", lambda *_: [])
-    assert list(handouts.leaks(loaded, history)) == [
+    assert handouts.leaks(loaded, defaultdict(str), history) == [
         f"chapters/elections contains the answer to {VOTE}"
     ]
+
+
+def test_the_check_finds_leaks_in_starters_pages_scripts_and_the_readme(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    """Two exercises of the chapter edit the same file. The other leaks are planted."""
+    plan = Syllabus((Row(("giving-up-politely",)),))
+    exercise = model.find("giving-up-politely/the-end")
+    answer = handout.answers(exercise)[0]
+
+    def leaking_sphinx(site: Path, doctrees: Path, course: Path) -> Mock:
+        planted = {"chapters/giving-up-politely.html": escape(answer), "_static/a.js": answer}
+        workspace.write(site, planted)
+        return Mock(ok=True)
+
+    monkeypatch.setattr(handouts.syllabus, "named", lambda: {"short": plan})
+    monkeypatch.setattr(handouts.build, "sphinx", leaking_sphinx)
+    monkeypatch.setattr(origin, "instructions", lambda: answer)
+    outcome = handouts.check(Mock())
+    assert outcome.failed
+    for place in (
+        "short, sheet-1.toml: giving-up-politely/child-of-the-ended/code/csp/context.cpp",
+        "short, sheet-1.toml: chapters/giving-up-politely",
+        "short, sheet-1.toml: README.md",
+        "every handout: _static/a.js",
+    ):
+        assert f"FAILED {place} contains the answer to {exercise.id}" in outcome.log
 
 
 def test_a_starter_that_answers_a_later_sheet_is_reported(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     loaded = course.load(sheet(tmp_path, f'later = ["evening/exactly-once"]\n{STEP}'))
-    workspace.write(tmp_path, {"a/b.cpp": next(handout.answers(loaded.later[0]))})
+    workspace.write(tmp_path, {"a/b.cpp": handout.answers(loaded.later[0])[0]})
     handout._reject_leaked_answers(loaded, tmp_path)
     assert "a/b.cpp contains the answer to evening/exactly-once" in "".join(capsys.readouterr())

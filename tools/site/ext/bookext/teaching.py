@@ -95,9 +95,10 @@ class Syllabus(SphinxDirective):
     def command(self):
         if "course" not in self.options:
             return []
-        return [
-            self.paragraph(f"``./book course {self.options['course']} sheets`` writes its sheets.")
-        ]
+        text = f"``./book course {self.options['course']} sheets`` writes its sheets."
+        if without := self.options.get("without", "").split():
+            text += f" They leave out {', '.join(f'``{name}``' for name in without)}."
+        return [self.paragraph(text)]
 
     def paragraph(self, text: str) -> nodes.paragraph:
         return nodes.paragraph("", "", *words(self.state, text, self.lineno))
