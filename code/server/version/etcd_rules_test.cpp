@@ -181,7 +181,7 @@ TEST_F(BesideAnEtcd, ALearnerStaysUndecidedIfTheEtcdLeavesWithoutReporting) {
 }
 
 TEST_F(BesideAnEtcd, NoSecondLearnerIsProposedBesideAnUndecidedOne) {
-  options_.limits.maxLearners = 2;
+  options_.maxLearners = 2;
   start();
   commit(3, update());
   const MemberInfo second{.id = 5, .peerUrls = {"http://127.0.0.1:1"}};
