@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from functools import partial
 
-from book.checks import cluster, code, configuration
+from book.checks import code, configuration
 from book.checks.outcome import Context, Outcome
 from book.lab.api import comparison, converting, libraries, monitoring, restarts
 from book.lab.api.comparison import Etcd
@@ -25,7 +25,7 @@ def check(_: Context) -> Outcome:
     etcd, etcdctl = found
     raftetcd, replay = code.program("raftetcd"), code.program("replay")
     outcome = Outcome()
-    versions = [Etcd(cluster.DEBIAN_VERSION, etcd, etcdctl, etcdctl)]
+    versions = [Etcd(etcds.version_of(etcd), etcd, etcdctl, etcdctl)]
     for version in etcds.GO_MOD_FILES:
         try:
             versions.append(

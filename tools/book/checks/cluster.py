@@ -30,7 +30,6 @@ from book.lab.cluster.clients import KvConnection
 from book.lab.conformance import peers
 
 KILLS = 50
-DEBIAN_VERSION = "3.4"
 
 
 def check(_: Context) -> Outcome:
@@ -122,7 +121,7 @@ def witness_check(_: Context) -> Outcome:
     witness = code.program("raftwitness")
     code.program("raftkv")  # the scenario checks that raftkv cannot join
     outcome = Outcome()
-    versions = {DEBIAN_VERSION: etcd}
+    versions = {etcds.version_of(etcd): etcd}
     for version in etcds.GO_MOD_FILES:
         try:
             versions[version] = etcds.build_from_source(version)

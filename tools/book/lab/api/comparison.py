@@ -75,7 +75,7 @@ def run(seed: int, count: int, save: bool) -> None:
             raise Refusal(
                 str(reason), "`./book test --only api` needs only Debian's etcd"
             ) from None
-    versions = [Etcd("3.4", *debian, debian[1]), *later]
+    versions = [Etcd(etcds.version_of(debian[0]), *debian, debian[1]), *later]
     problems = []
     for etcd in versions:
         todo = scenarios(etcd, raftetcd, replay, seed, count)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 import shutil
 from base64 import b64decode, b64encode
 from collections.abc import Sequence
@@ -23,7 +24,7 @@ CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 # These files pin the patch versions.
 GO_MOD_FILES = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
-VERSIONS = ("3.4", *GO_MOD_FILES)  # 3.4 comes from Debian's packages
+VERSIONS = ("3.4", *GO_MOD_FILES)  # 3.4 comes from the system, if it has that version
 COMPACTION_INTERVAL = 50  # revisions
 
 
@@ -56,6 +57,13 @@ def _unpack() -> None:
         partial.rename(UNPACKED)
 
 
+def version_of(etcd: str | Path) -> str:
+    """Returns a program's minor version. Debian 12 packages etcd 3.4, and Debian 13 has 3.5."""
+    output = process.run([etcd, "--version"], timeout=120).output
+    found = re.search(r"etcd Version: (\d+\.\d+)\.", output)
+    return found[1] if found else "unknown"
+
+
 def build_from_source(version: str) -> str:
     """Builds a version of etcd that is newer than Debian's, or raises peers.Absent."""
     program = peers.PROGRAM.with_name(f"etcd-{version}")
@@ -67,7 +75,12 @@ def programs_for_version(version: str) -> tuple[Path, str]:
     found = programs()
     if not found:
         raise peers.Absent("etcd is not installed, and its Debian package is unavailable")
-    return Path(build_from_source(version) if version in GO_MOD_FILES else found[0]), found[1]
+    etcd, etcdctl = found
+    if version in GO_MOD_FILES:
+        return Path(build_from_source(version)), etcdctl
+    if (actual := version_of(etcd)) != version:
+        raise peers.Absent(f"the system's etcd is version {actual}")
+    return Path(etcd), etcdctl
 
 
 def validate_version(version: str) -> None:
@@ -82,7 +95,7 @@ def for_command(version: str) -> tuple[Path, str]:
         try:
             return programs_for_version(version)
         except peers.Absent as reason:
-            remedy = f"etcd {VERSIONS[0]} comes from Debian's packages, and later versions need Go"
+            remedy = f"for {VERSIONS[0]}, put its etcd and etcdctl on PATH; later versions need Go"
             raise Refusal(f"cannot get etcd {version}: {reason}", remedy) from None
 
 

@@ -149,7 +149,7 @@ def _prepare(version: str, raftetcd: Path | None, etcd: Path | None) -> Programs
         if not (given.is_file() and os.access(given, os.X_OK)):
             raise Refusal(f"{given} is not a program", "give the path of an executable file")
     etcd = etcd.absolute() if etcd else etcds.for_command(version)[0]
-    if f"etcd Version: {version}." not in process.run([etcd, "--version"], timeout=120).output:
+    if etcds.version_of(etcd) != version:
         raise Refusal(f"{etcd} is not etcd {version}", "give its minor version to --mixed")
     if not raftetcd:
         with terminal.Step("Building raftetcd") as step:

@@ -16,7 +16,7 @@ IN_GRADESCOPE = (
     'bwrap $(for top in /*/; do echo --dev-bind "$top" "$top"; done) --bind . /autograder'
 )
 NO_GO = r"Go is not installed|needs Go|could not be downloaded"
-NO_ETCD = "its Debian package is unavailable"
+NO_ETCD = "its Debian package is unavailable|the system's etcd is version"
 LINEARIZABLE = "No violation: the clients' history is linearizable"
 
 
@@ -168,8 +168,8 @@ ENDURE = (
 CONFORMANCE = (
     compiles("./book conformance --e2e", "raftetcd"),
     compiles("./book conformance --api", "replay", NO_ETCD),
-    compiles("./book conformance --mixed 3.4", "raftetcd"),
     Row("./book conformance --count 3", "3 are the same, 0 differ", skip_if=NO_GO),
+    compiles("./book conformance --mixed 3.4", "raftetcd", NO_ETCD),
 )
 TRACES = (
     Row("./book traces 1 --lines 20", r"Accepted events: [1-9]", skip_if=f"{NO_GO}|Maven"),

@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from book.common.refusal import Refusal
 from book.lab.cluster import etcds
 
 # A stand-in for apt-get that logs its call and "downloads" one package.
@@ -42,3 +43,16 @@ def test_programs_from_a_failed_unpacking_are_not_used(calls, monkeypatch):
     monkeypatch.setenv("STATUS", "0")
     assert etcds.programs() is not None
     assert calls.read_text() == "call\ncall\n"
+
+
+def test_the_systems_etcd_is_never_taken_for_another_version(calls: Path) -> None:
+    def install(version: str) -> None:
+        for name in ("etcd", "etcdctl"):
+            calls.with_name(name).write_text(f"#!/bin/sh\necho 'etcd Version: {version}'\n")
+            calls.with_name(name).chmod(0o755)
+
+    install("3.4.23")
+    assert etcds.for_command("3.4")[0] == calls.with_name("etcd")
+    install("3.5.16")
+    with pytest.raises(Refusal, match=r"the system's etcd is version 3\.5 .* PATH"):
+        etcds.for_command("3.4")
