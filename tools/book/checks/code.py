@@ -36,6 +36,7 @@ SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard fo
 # core. The limit is for all checks together, because more load makes those tests miss deadlines.
 TEST_PROCESSES = 2 * cmake.JOBS
 _test_slots = threading.BoundedSemaphore(TEST_PROCESSES)
+MAX_REPEATED_BYTES = 40_000  # of a module's tests that the last stage runs too; see `brief_tests`
 STRESS_RUNS = 10
 FUZZ_RUNS = 10_000
 LONG_FUZZING = ("-runs=200000", "-max_total_time=120")  # with --only
@@ -180,12 +181,19 @@ def whole_stage(name: str, context: Context) -> Outcome:
 
 def brief_tests(stage: Stage) -> list[str]:
     """Omits a module's tests if the page runs none of them and the last stage has them unchanged.
-    A module's files stay together, because they are one translation unit."""
+    A module's files are one translation unit, whose cost is mostly that of its headers, so they
+    stay together unless the unchanged ones are large."""
     tree, last = history().tree(stage), history().tree(history().story.last)
     own = stage_tests.on_page(history(), stage)
     own |= {file for file in _tests(stage) if tree[file] != last.get(file)}
     modules = {Path(file).parts[1] for file in own}
-    return [file for file in _tests(stage) if Path(file).parts[1] in modules or not modules]
+    repeated = {test.file for test in history().tests(stage)} - own  # never a file of helpers
+    kept: set[str] = set()
+    for module in modules:
+        files = {file for file in _tests(stage) if Path(file).parts[1] == module}
+        is_large = sum(len(tree[file]) for file in files & repeated) > MAX_REPEATED_BYTES
+        kept |= files - repeated if is_large else files
+    return sorted(kept or _tests(stage))
 
 
 def _built_briefly(name: str) -> tuple[Path, str]:

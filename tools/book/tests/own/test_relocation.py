@@ -58,6 +58,7 @@ def body(own: Folder, path: str, name: str) -> str:
     return bodies.by_name([text(own, path)])[0][name].body.strip()
 
 
+@pytest.mark.slow
 def test_the_readers_functions_move_with_their_files_and_get_the_new_names(own: Folder) -> None:
     write_body(own, "code/kv/sockets.cpp", "kv::openManyFiles", "mine();")
     write_body(
@@ -81,6 +82,7 @@ def test_the_readers_functions_move_with_their_files_and_get_the_new_names(own: 
     assert not own.moves and not own.conflicts()
 
 
+@pytest.mark.slow
 def test_an_untouched_tree_becomes_the_current_stage(own: Folder) -> None:
     commands.update(own)
     book = workspace.tree(STAGE)
@@ -94,6 +96,7 @@ def test_an_untouched_tree_becomes_the_current_stage(own: Folder) -> None:
     assert own.sources() == before
 
 
+@pytest.mark.slow
 def test_a_tree_with_the_books_code_gets_the_current_code_and_no_stubs_for_it(own: Folder) -> None:
     for path, book in own.book().items():
         own.write(path, book)
@@ -108,6 +111,7 @@ def test_a_tree_with_the_books_code_gets_the_current_code_and_no_stubs_for_it(ow
     assert "yoursToWrite" not in body(own, "code/raftnet/certificates.cpp", LOAD)
 
 
+@pytest.mark.slow
 def test_update_marks_a_function_that_the_reader_and_the_book_changed(own: Folder) -> None:
     write_body(own, "code/kv/certificates.cpp", "kv::Certificates::load", "return mine();")
     write_body(own, "code/kv/http.cpp", "kv::Call::size", "return 7777;")
