@@ -209,13 +209,15 @@ class Talk:
 
 
 @contextmanager
-def talk(command: Sequence[str | os.PathLike[str]]) -> Iterator[Talk]:
+def talk(
+    command: Sequence[str | os.PathLike[str]], env: Mapping[str, str] | None = None
+) -> Iterator[Talk]:
     """Starts a program to talk with. It is to end what it has started when its input ends."""
     with tempfile.TemporaryFile() as errors:
         with _unbroken():
             child = subprocess.Popen(
                 [str(part) for part in command],
-                env=environment(),
+                env=environment(env),
                 stdin=subprocess.PIPE,
                 stdout=subprocess.PIPE,
                 stderr=errors,

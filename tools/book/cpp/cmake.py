@@ -38,6 +38,8 @@ SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_â
 # They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
 QUICK = ("clang++-16", "clang++-19")
 LLD = "ld.lld-19"
+# Huge pages for a compiler's heap save a tenth to a fifth of its CPU time.
+HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 
 
@@ -66,8 +68,7 @@ def cache_env() -> dict[str, str]:
         "CCACHE_SLOPPINESS": "pch_defines,time_macros",
         "CCACHE_PCH_EXTSUM": "1",
         "CCACHE_DEPEND": "1",
-        # Huge pages for the compiler's heap save a tenth to a fifth of its CPU time.
-        "GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864",
+        **HUGE_PAGES,
         "NINJA_STATUS": "[%f/%t] ",
         "GTEST_COLOR": "no",
         "CLICOLOR_FORCE": "0",

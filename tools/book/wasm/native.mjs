@@ -8,6 +8,9 @@ import { basename, dirname, join } from "node:path";
 import { COMPILE, PRECOMPILE } from "../../site/play/js/compiler/flags.js";
 import { Toolchain } from "../../site/play/js/compiler/toolchain.js";
 
+// The driver of a released clang passes these too. They omit work that only debugs the compiler.
+const QUICK = ["-disable-llvm-verifier", "-discard-value-names"];
+
 const moved = (text, sysroot) => text.replace(/^(-L)?\/usr(?=\/|$)/, `$1${sysroot}`);
 
 export class Native {
@@ -19,7 +22,7 @@ export class Native {
     this.headerDir = headerDir;
     this.workDir = mkdtempSync(join(tmpdir(), "book-"));
     const flags = COMPILE.map((flag) => moved(flag, sysroot));
-    this.flags = [...flags, ...extraFlags, `-fmacro-prefix-map=${sysroot}=/usr`];
+    this.flags = [...flags, ...QUICK, ...extraFlags, `-fmacro-prefix-map=${sysroot}=/usr`];
   }
 
   /** Executes an order in the format of compile.mjs. Returns {code, said, bytes}. */

@@ -194,7 +194,7 @@ class _Crew:
 
     def work(self) -> None:
         """One process of the compiler, until nothing waits or something went wrong."""
-        with process.talk(self.command) as compiler:
+        with process.talk(self.command, cmake.HUGE_PAGES) as compiler:
             while not self.complaints:
                 try:
                     order = self.waiting.get_nowait()
