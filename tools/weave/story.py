@@ -161,6 +161,7 @@ class Story:
 
     def files_alive(self, stage: str | Stage | None = None) -> list[str]:
         """Files that exist at a stage, sorted."""
+        stage = self.stage(stage)
         return sorted(file for file in self.births if self.is_alive(file, stage))
 
     def line_of(self, text: str) -> int | None:
@@ -367,39 +368,40 @@ def _judge_sharing(story: Story) -> None:
 
 
 def _judge_lives(story: Story) -> None:
+    def line(file: str) -> int | None:  # searches the whole text, so it is only for errors
+        return story.line_of(f'"{file}"')
+
     born: dict[str, Stage] = {}
     for stage in story.stages:
         for file in stage.born:
-            line = story.line_of(f'"{file}"')
             if file in born:
                 raise WeaveError(
                     STORY,
-                    line,
+                    line(file),
                     f"{file} is born twice, at {born[file]} and at {stage}",
                     "leave it in the earlier list only",
                 )
             if file.startswith("/") or ".." in Path(file).parts:
                 raise WeaveError(
-                    STORY, line, f"{file} is outside the tree", "write its path from the root"
+                    STORY, line(file), f"{file} is outside the tree", "write its path from the root"
                 )
             born[file] = stage
         for file in stage.retired:
-            line = story.line_of(f'"{file}"')
             if file not in born:
                 raise WeaveError(
                     STORY,
-                    line,
+                    line(file),
                     f"{file} retires at {stage} but is not born before",
                     did_you_mean(file, born),
                 )
             if born[file].number >= stage.number:
                 raise WeaveError(
                     STORY,
-                    line,
+                    line(file),
                     f"{file} is born and retired at {stage}",
                     "retire it at a later stage, or drop it",
                 )
             if story.retirements[file] is not stage:
                 raise WeaveError(
-                    STORY, line, f"{file} retires twice", "remove one of the two entries"
+                    STORY, line(file), f"{file} retires twice", "remove one of the two entries"
                 )

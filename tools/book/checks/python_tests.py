@@ -7,7 +7,7 @@ from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken, of_junit
 from book.common import process
-from book.common.paths import BUILD, EXTENSIONS, ROOT
+from book.common.paths import BUILD, BYTECODE, EXTENSIONS, ROOT
 
 TOOLS = ROOT / "tools"
 GRADING = TOOLS / "book" / "tests" / "grading"  # grades whole submissions, which takes minutes
@@ -27,6 +27,7 @@ def _pytest(
     report = BUILD / "test" / f"{name}.junit.xml"
     report.parent.mkdir(parents=True, exist_ok=True)
     report.unlink(missing_ok=True)
+    BYTECODE.mkdir(exist_ok=True)  # the tests start ./book hundreds of times
     done = process.run(
         [
             sys.executable,

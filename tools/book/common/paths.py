@@ -9,6 +9,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[3]
 BUILD = ROOT / "build"
 STAGES = BUILD / "stages"
+BYTECODE = BUILD / "bytecode"  # ./book caches its compiled modules here if the folder exists
 SITE = BUILD / "site"
 TRACES = "diagrams/traces"  # committed; the check `scenes` compares them with real runs
 RECORDINGS = "diagrams/recordings"  # the same for the states of interactive figures

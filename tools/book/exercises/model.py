@@ -6,6 +6,7 @@ from __future__ import annotations
 import re
 import tomllib
 from dataclasses import dataclass
+from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
@@ -196,10 +197,15 @@ def _tables(
     return tables
 
 
+@lru_cache(maxsize=1024)  # most commands load all exercises several times
+def _parsed(text: str) -> dict[str, Any]:
+    return tomllib.loads(text)
+
+
 def load(path: Path) -> Exercise:
     """One exercise; a Refusal names the file, the key and the mend."""
     try:
-        data = tomllib.loads((path / FILE).read_text(encoding="utf-8"))
+        data = _parsed((path / FILE).read_text(encoding="utf-8"))
     except FileNotFoundError:
         raise _bad(path, "", "is missing", "write it, or remove the directory") from None
     except (tomllib.TOMLDecodeError, UnicodeDecodeError) as error:
@@ -322,7 +328,7 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
 def _refuse_an_unfit_scenario(path: Path, data: dict[str, Any]) -> None:
     if not (data.get("expect") or (path / SCENARIO).is_file()):
         return
-    if PLAYER not in story.load().files_alive(data["stage"]):
+    if not story.load().is_alive(PLAYER, data["stage"]):
         raise _bad(
             path,
             "stage",

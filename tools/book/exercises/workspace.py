@@ -36,7 +36,8 @@ def tree(stage: str) -> dict[str, str]:
 @cache
 def symbols(stage: str) -> SymbolIndex:
     """Where each function of a stage stands."""
-    return symbol_index.index(stage)
+    outline = story.load()
+    return symbol_index.of(outline.stage(stage), tree(stage), outline)
 
 
 def starter(exercise: Exercise) -> dict[str, str]:
