@@ -63,7 +63,7 @@ TEST(Mistakes, DefaultRunFindsEachWithReports) {
   }
 }
 
-// A new leader, n1, needs n2, which has missed `entries` entries.
+// A new leader, n1, needs n2, which has missed `entries` entries or a compaction.
 Outcome repairLog(const Design& design, Mistake mistake, int entries) {
   InProcessCluster cluster(raftStarter(design, mistake));
   const Plan plan = prepare(cluster, {}).plan;
@@ -71,7 +71,8 @@ Outcome repairLog(const Design& design, Mistake mistake, int entries) {
   core::Script script(world, 1);
   const core::NodeSet pair = core::only(0) | core::only(1);
   EXPECT_TRUE(script.elect(0, pair));
-  core::commitLinks(script, 0, pair, entries, 1);
+  core::commitLinks(script, 0, pair, entries - 1, 1);
+  core::commitLinks(script, 0, pair, 1, 1);  // If n0 has compacted, n1 now does too.
   EXPECT_TRUE(script.elect(1, pair));
   core::runEnding(world, Ending::Calm, core::only(0));
   return world.finish();
@@ -85,6 +86,25 @@ TEST(EndlessExchange, IsReportedSoonWithItsMessages) {
                     "repeat: n1 sends append .*prev:3.*n2 sends appended .*ok:0"));
     EXPECT_LT(outcome.statistics.steps, 20'000U);
   }
+}
+
+// The exchange needs a compaction, so most attempts to delete events fail.
+TEST(EndlessExchange, IsShrunkWithinFewSteps) {
+  const Design design = {
+      .features = {true, true, true, true}, .backsUpByOne = true, .maxLogEntries = 50};
+  const auto failure = repairLog(design, Mistake::NeverSendsSnapshots, 100).failure;
+  ASSERT_TRUE(failure);
+  const Starter starter = raftStarter(design, Mistake::NeverSendsSnapshots);
+  int steps = 0;
+  InProcessCluster cluster([&](bool isReset) -> Program {
+    return [&steps, node = starter(isReset)](std::string_view line, Lines& lines) {
+      ++steps;
+      node(line, lines);
+    };
+  });
+  const Failure shrunk = shrink(cluster, prepare(cluster, {}).plan, *failure);
+  EXPECT_THAT(shrunk.message, testing::HasSubstr("These messages repeat"));
+  EXPECT_LT(steps, 40'000);
 }
 
 TEST(EndlessExchange, BackingUpOneEntryAtATimePasses) {

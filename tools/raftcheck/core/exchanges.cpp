@@ -87,7 +87,10 @@ Failure Exchanges::failure() const {
     message += base::text(quoted++ == 0 ? "" : "; ", nodeName(kind.first), " sends ",
                           describeMessage(kind.second, body));
   }
-  return {.rule = Rule::Progress, .message = message + ".", .nodes = endsOf(cause_)};
+  return {.rule = Rule::Progress,
+          .message = message + ".",
+          .nodes = endsOf(cause_),
+          .isEndlessExchange = true};
 }
 
 NodeSet Exchanges::endsOf(int message) const {

@@ -62,6 +62,7 @@ struct Failure {
   bool isAccident = false;
   std::string printed = {};  ///< After a protocol error, what the node last printed.
   Schedule schedule = {};
+  bool isEndlessExchange = false;  ///< Whether `message` quotes messages that repeat.
 };
 
 }  // namespace raftcheck

@@ -33,7 +33,11 @@ class Shrinker {
  public:
   Shrinker(Cluster& cluster, const Plan& plan, Failure failure,
            const ShrinkProgress& progress)
-      : cluster_(cluster), plan_(plan), progress_(progress), best_(std::move(failure)) {}
+      : cluster_(cluster),
+        plan_(plan),
+        progress_(progress),
+        isEndlessExchange_(failure.isEndlessExchange),
+        best_(std::move(failure)) {}
 
   Failure run() {
     const Failure original = best_;
@@ -73,7 +77,10 @@ class Shrinker {
     const std::uint64_t starts =
         outcome.statistics.crashes + static_cast<std::uint64_t>(world.size());
     const bool isStuck = outcome.failure && outcome.failure->rule == Rule::Progress;
-    spent_ += outcome.statistics.steps * (isStuck ? kCostOfStuckStep : 1) +
+    // The messages that repeat already explain an endless exchange, so a shorter story
+    // is not worth a long search.
+    const bool isCostly = isStuck || isEndlessExchange_;
+    spent_ += outcome.statistics.steps * (isCostly ? kCostOfStuckStep : 1) +
               (plan_.declared.reset ? 0 : starts * kStepsPerProcessStart);
     return std::move(outcome.failure);
   }
@@ -184,6 +191,7 @@ class Shrinker {
   Cluster& cluster_;
   const Plan& plan_;
   const ShrinkProgress& progress_;
+  const bool isEndlessExchange_;
   Failure best_;
   std::map<int, core::Effects> effects_;  // Of the events of `best_`, by their ids.
   std::map<int, core::Effects> played_;   // The same for the last replay.
