@@ -5,6 +5,9 @@ import os
 import pty
 import re
 import subprocess
+from typing import Any
+
+from book.raftcheck import program
 
 
 def test_a_pass_says_what_was_not_tested(raftcheck, tmp_path):
@@ -49,6 +52,13 @@ def test_a_failure_can_be_replayed_and_debugged(raftcheck, tmp_path):
     bodies = [json.loads(line)["body"] for line in alone.stdout.splitlines()]
     steps = len((tmp_path / inputs).read_text().splitlines())
     assert [body["type"] for body in bodies].count("done") == steps > 1
+
+
+def test_a_schedule_saved_by_release_25c5b3bd_breaks_the_same_rule(raftcheck: Any) -> None:
+    replay = ("--json", "--replay", program.SOURCE / "tests" / "schedule-25c5b3bd.json", "--")
+    failure = json.loads(raftcheck(*replay, *raftcheck.raft("local-reads")).stdout)["failure"]
+    assert (failure["rule"], failure["events"]) == ("linearizability", 10)
+    assert raftcheck(*replay, *raftcheck.raft()).returncode == 0
 
 
 def test_what_a_node_prints_stays_text_in_the_page(raftcheck, tmp_path):
