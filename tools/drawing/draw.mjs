@@ -15,7 +15,7 @@
 //   {what: "words", words}                            {}; sets the translations for later requests
 //   {what: "legend"}                                  {html}
 //   {what: "rooms", ident, description, states}       {html}
-import { readFileSync } from "node:fs";
+import { createInterface } from "node:readline";
 import { speak } from "./language.js";
 import { animation } from "./animation.js";
 import { initialView } from "./figures.js";
@@ -69,7 +69,8 @@ function scene(trace, { ident, description }) {
   };
 }
 
-for (const line of readFileSync(0, "utf8").split("\n").filter(Boolean)) {
+for await (const line of createInterface({ input: process.stdin })) {
+  if (!line) continue;
   const request = JSON.parse(line);
   process.stdout.write(`${JSON.stringify(DRAW[request.what](request))}\n`);
 }

@@ -6,9 +6,12 @@ which the caller fills in."""
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 from collections.abc import Mapping, Sequence
+from contextlib import suppress
 from dataclasses import dataclass
+from functools import cache
 from html import escape
 from typing import Any
 
@@ -96,6 +99,36 @@ def draw(requests: Sequence[Mapping[str, Any]], words: Words = None) -> list[dic
         )
         raise PictureError(f"node: {details} — fix the script in tools/drawing")
     return [json.loads(line) for line in done.stdout.split("\n")[len(first) : -1]]
+
+
+def draw_one(request: Mapping[str, Any], words: Words = None) -> dict[str, Any]:
+    """Like `draw`, for requests that arrive one at a time from a single thread. They share a Node
+    process, because starting Node takes much longer than drawing a picture."""
+    with suppress(OSError, ValueError):
+        return _exchange(_node(os.getpid(), tuple((words or {}).items())), request)
+    _node.cache_clear()
+    return draw([request], words)[0]  # reports why Node failed
+
+
+@cache
+def _node(pid: int, words: tuple[tuple[str, str], ...]) -> subprocess.Popen[bytes]:
+    """Starts a Node process that exits with its parent. `pid` gives each forked worker its own."""
+    node = subprocess.Popen(
+        ["node", SCRIPTS / "draw.mjs"],
+        stdin=subprocess.PIPE,
+        stdout=subprocess.PIPE,
+        stderr=subprocess.DEVNULL,
+    )
+    if words:
+        _exchange(node, {"what": "words", "words": dict(words)})
+    return node
+
+
+def _exchange(node: subprocess.Popen[bytes], request: Mapping[str, Any]) -> dict[str, Any]:
+    assert node.stdin and node.stdout
+    node.stdin.write(f"{json.dumps(request)}\n".encode())
+    node.stdin.flush()
+    return dict(json.loads(node.stdout.readline()))
 
 
 def draw_request(name: str, text: str) -> dict[str, str]:

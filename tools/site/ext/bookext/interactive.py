@@ -71,7 +71,7 @@ class Interactive(Boxed):
             "description": text(self.options["alt"], f"figure {name}, for those who can't see it"),
         }
         try:
-            [shown] = drawing.draw([request], self.config.book_words)
+            shown = drawing.draw_one(request, self.config.book_words)
         except drawing.PictureError as error:
             raise self.error(str(error)) from None
         if "complaint" in shown:

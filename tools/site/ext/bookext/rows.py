@@ -33,7 +33,7 @@ def request(path: Path, alt: str) -> dict[str, Any]:
 
 def svg(path: Path, alt: str) -> str:
     """Returns the wide and the narrow layout. The style sheet shows one of them."""
-    [drawn] = drawing.draw([request(path, alt)])
+    drawn = drawing.draw_one(request(path, alt))
     if "complaint" in drawn:
         raise drawing.PictureError(
             f"{path.name}: {drawn['complaint']} — see docs/contributing/pictures.rst"
