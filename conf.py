@@ -12,7 +12,7 @@ gc.set_threshold(200_000, 50, 1000)
 ROOT = Path(__file__).parent
 sys.path[:0] = [str(ROOT / "tools"), str(ROOT / "tools" / "site" / "ext")]
 
-from bookext import reference, theme  # noqa: E402  (the path must stand first)
+from bookext import theme  # noqa: E402  (the path must stand first)
 
 project = "Raft, Step by Step"
 author = "the authors of Raft, Step by Step"
@@ -41,7 +41,6 @@ smartquotes = True
 highlight_language = "none"
 primary_domain = "cpp"
 
-breathe_projects = reference.projects(ROOT)
 breathe_default_members = ("members",)
 breathe_domain_by_extension = {"hpp": "cpp"}
 breathe_show_include = False

@@ -4,15 +4,15 @@ Before Sphinx reads anything, the clean tree of the last stage is written to bui
 reads its headers into build/doxygen/, and docs/reference/api/ gets one small page for each header.
 All three are left alone when nothing changed.
 
-For Breathe each room is a project, because it looks for a symbol by going through all that its
-project has. They share Doxygen's files; each has an index of its own.
+Each header is a separate Breathe project, because Breathe walks through a whole project for every
+symbol that it looks up.
 """
 
 import re
 import shutil
 import subprocess
 import xml.etree.ElementTree as ET
-from collections.abc import Container, Iterable
+from collections.abc import Container, Iterable, Iterator
 from functools import lru_cache
 from html import escape
 from pathlib import Path
@@ -33,7 +33,7 @@ from weave.digests import digest
 from weave.files import GENERATED, ascii_temp_dir, write_if_changed
 
 logger = logging.getLogger(__name__)
-FORMAT = "6"
+FORMAT = "7"
 
 REDIRECT = """<!doctype html>
 <html lang="en">
@@ -63,6 +63,8 @@ GENERATE_HTML = NO
 GENERATE_LATEX = NO
 GENERATE_XML = YES
 XML_PROGRAMLISTING = NO
+HAVE_DOT = NO
+MAX_DOT_GRAPH_DEPTH = 1
 QUIET = YES
 WARN_IF_UNDOCUMENTED = NO
 WARN_NO_PARAMDOC = NO
@@ -93,6 +95,8 @@ def generate(app):
         and path.split("/")[1] in MODULES
     }
     write_pages(root, headers)
+    # Breathe fails if an XML file of the previous build is gone. The pages depend on our stamp.
+    vars(app.env).pop("breathe_file_state", None)
     if not text_only.active():
         doxygen(root, stage.name, headers)
         read_index(root)  # now, and not once more in each of the processes that read pages
@@ -117,21 +121,37 @@ def doxygen(root, stage, headers):
     stamp.write_text(content)
 
 
-def split(out):
-    """For each room a folder with an index of what stands in its headers, and links to that."""
+def split(out: Path) -> None:
+    """Writes a folder for each header, with Doxygen's XML for only that header's symbols."""
     index = ET.parse(out / "xml" / "index.xml").getroot()
-    compounds = list(index)
-    rooms: dict[str, list[ET.Element]] = {}
-    for compound in compounds:
-        file = out / "xml" / f"{compound.get('refid')}.xml"
-        places = ET.parse(file).getroot().iter("location")
-        for room in {_header(place).split("/")[0] for place in places}.intersection(MODULES):
-            rooms.setdefault(room, []).append(compound)
-            (out / room).mkdir(exist_ok=True)
-            (out / room / file.name).symlink_to(file)
-    for room, inside in rooms.items():
+    entries: dict[str, list[ET.Element]] = {}
+    for entry in index:
+        file = out / "xml" / f"{entry.get('refid')}.xml"
+        for header, xml in _by_header(file):
+            (out / header).mkdir(parents=True, exist_ok=True)
+            (out / header / file.name).write_bytes(xml)
+            own = ET.Element(entry.tag, entry.attrib)
+            own[:] = [child for child in entry if child.get("refid", "").encode() in xml]
+            entries.setdefault(header, []).append(own)
+    for header, inside in entries.items():
         index[:] = inside
-        ET.ElementTree(index).write(out / room / "index.xml", encoding="utf-8")
+        ET.ElementTree(index).write(out / header / "index.xml", encoding="utf-8")
+
+
+def _by_header(file: Path) -> Iterator[tuple[str, bytes]]:
+    """Yields each header that needs this XML file, and the part of the file that it needs."""
+    root = ET.parse(file).getroot()
+    headers = {h for h in map(_header, root.iter("location")) if h.endswith(".hpp")}
+    namespace = root.find("compounddef[@kind='namespace']")
+    if namespace is None:
+        yield from ((header, file.read_bytes()) for header in headers)
+        return
+    namespace[:] = [child for child in namespace if child.tag != "innerclass"]
+    sections = {section: list(section) for section in namespace.iter("sectiondef")}
+    for header in headers:
+        for section, members in sections.items():
+            section[:] = [m for m in members if header in map(_header, m.iter("location"))]
+        yield header, ET.tostring(root)
 
 
 def _run(work):
@@ -155,9 +175,11 @@ def _run(work):
 
 
 def simplify(path):
-    """Takes out initialisers that Sphinx cannot parse as C++ (lambdas); the declaration stays."""
+    """Takes out initialisers that Sphinx cannot parse as C++ (lambdas); the declaration stays.
+    Also removes the graphs, which no page shows and Breathe parses slowly."""
     text = path.read_text(encoding="utf-8")
     mended = re.sub(r"<initializer>=?\s*\[.*?</initializer>", "", text, flags=re.S)
+    mended = re.sub(r"<(\w+graph)>.*?</\1>", "", mended, flags=re.S)
     if mended != text:
         path.write_text(mended, encoding="utf-8")
 
@@ -297,7 +319,7 @@ class Api(SphinxDirective):
                 name.startswith(other + "::") for other in inner
             ):
                 continue
-            lines += self.directive(kind, name, arguments, f"   :project: {header.split('/')[0]}")
+            lines += self.directive(kind, name, arguments, f"   :path: build/doxygen/{header}")
         from docutils.statemachine import StringList
 
         self.state.nested_parse(StringList(lines, source=f"api:{header}"), 0, holder)
@@ -376,11 +398,6 @@ class ApiIndex(SphinxDirective):
                     make("div", table, class_="table-wrapper"),
                 ]
         return out
-
-
-def projects(root):
-    """breathe_projects: where each room's symbols are."""
-    return {room: str(Path(root) / "build" / "doxygen" / room) for room in MODULES}
 
 
 def redirects(pages: Container[str]) -> dict[str, str]:
