@@ -12,7 +12,7 @@ from docutils.statemachine import StringList
 from sphinx.util.docutils import SphinxDirective
 
 from book.common.refusal import Refusal
-from book.exercises import former_ids, model
+from book.exercises import former_ids, model, workspace
 from book.translation.catalogues import has_words
 from bookext import practice
 from bookext.nodes import make, own, raw, summary
@@ -20,7 +20,7 @@ from weave import story
 from weave.errors import WeaveError
 from weave.pages import exercise_files, words
 from weave.pages.words import N_, _
-from weave.trees import emit, symbol_index
+from weave.trees import emit
 
 KINDS = {
     "fill": (N_("Fill"), N_("Fill: write a function body that is missing from the real code.")),
@@ -219,7 +219,7 @@ class Exercises(SphinxDirective):
 
     def _fill(self, exercise):
         told = story.load(self.env.srcdir)
-        index = symbol_index.index(exercise.stage, story=told)
+        index = workspace.symbols(exercise.stage)
         shown = []
         for hole in exercise.holes:
             symbol = index.find(hole.symbol)

@@ -1,0 +1,74 @@
+"""Replaces a few slow methods of docutils and Sphinx with equivalent ones. No page changes.
+
+Tested by tools/site/ext/tests/test_speedups.py.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterator
+from typing import Any
+
+import sphinx
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.domains import cpp
+from sphinx.environment import BuildEnvironment
+from sphinx.transforms import SphinxSmartQuotes
+
+TYPOGRAPHY = re.compile(r"""['"\\&]|--|\. ?\.""")  # quotes, escapes, dashes and ellipses
+
+_original_tokens = SphinxSmartQuotes.get_tokens
+_original_clear_doc = BuildEnvironment.clear_doc
+
+
+def find_all(root: nodes.Node, kind: type) -> Iterator[Any]:
+    """Yields the nodes of a kind in document order, without creating a generator for each node."""
+    stack = [iter([root])]
+    while stack:
+        for node in stack[-1]:
+            if isinstance(node, kind):
+                yield node
+            if node.children:
+                stack.append(iter(node.children))
+                break
+        else:
+            stack.pop()
+
+
+def quote_tokens(transform: Any, texts: list[nodes.Text]) -> Iterator[tuple[str, str]]:
+    """Marks a text as literal if none of the substitutions for smart quotes can match it."""
+    for kind, text in _original_tokens(transform, texts):
+        yield kind if TYPOGRAPHY.search(text) else "literal", text
+
+
+def _clear_doc(env: BuildEnvironment, docname: str) -> None:
+    """Skips the walk through all C++ symbols for a page that has never been read."""
+    if docname in env.all_docs:
+        _original_clear_doc(env, docname)
+
+
+def _newest_id(declaration: Any) -> str:
+    """Computes an ID once, because each cross-reference asks for the IDs of a whole scope."""
+    if not hasattr(declaration, "book_id"):
+        declaration.book_id = declaration.get_id(cpp._max_id)
+    return declaration.book_id
+
+
+def _same_identifier(one: Any, other: Any) -> bool:
+    return type(one) is type(other) and one.identifier == other.identifier
+
+
+def setup(app: Sphinx) -> None:
+    replacements: list[tuple[type, str, Any]] = [
+        (nodes.Node, "_fast_findall", find_all),
+        (SphinxSmartQuotes, "get_tokens", quote_tokens),
+        (BuildEnvironment, "clear_doc", _clear_doc),
+    ]
+    if sphinx.version_info < (6,):  # Debian 12; these two rely on the internals of that version
+        replacements += [
+            (cpp.ASTDeclaration, "get_newest_id", _newest_id),
+            (cpp.ASTIdentifier, "__eq__", _same_identifier),
+        ]
+    for owner, name, method in replacements:
+        setattr(owner, name, method)
