@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+from bisect import bisect_left, bisect_right
 from collections.abc import Iterable
 from dataclasses import dataclass
 from functools import cached_property
@@ -75,7 +76,8 @@ class SymbolIndex:
         return found
 
     def of_file(self, file: str) -> list[Symbol]:
-        return [s for s in self.symbols if s.file == file]
+        first = bisect_left(self.symbols, file, key=lambda s: s.file)
+        return self.symbols[first : bisect_right(self.symbols, file, key=lambda s: s.file)]
 
     def outermost(self, file: str) -> list[Symbol]:
         """The symbols of a file that lie in no other symbol, in order."""

@@ -18,6 +18,7 @@ from functools import lru_cache
 
 from weave.cpp import lexer
 from weave.cpp.blocks import Block, Blocks
+from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
 from weave.story import Story
 from weave.trees import guards
@@ -168,8 +169,8 @@ def _classify(blocks: Blocks, guard: Guard) -> str | Block:
     Returns "scope", "row" (of a list inside a function), "cut" (the guard splits a declaration or a
     block), or the function whose body contains the guard.
     """
-    numbers = [token.line for token in blocks.tokens]
-    first, end = bisect_left(numbers, guard.begin), bisect_left(numbers, guard.end)
+    first = bisect_left(blocks.tokens, guard.begin, key=lambda token: token.line)
+    end = bisect_left(blocks.tokens, guard.end, key=lambda token: token.line)
     outer = blocks.tokens[first - 1].block if first else blocks.file
     inner = blocks.tokens[end - 1].block if end else blocks.file
     if outer is not inner:
@@ -193,8 +194,8 @@ def _adds_whole_members(blocks: Blocks, block: Block, first: int, end: int) -> b
         return blocks.is_dispatch(block)
     if first == end:
         return block.kind in (*SCOPES, *LISTS)
-    texts = [token.text for token in blocks.tokens]
-    before, last, after = texts[first - 1] if first else "{", texts[end - 1], texts[end:][:1]
+    before, last = blocks.tokens[first - 1].text if first else "{", blocks.tokens[end - 1].text
+    after = [token.text for token in blocks.tokens[end : end + 1]]
     if block.kind in SCOPES:
         return before in (*"{};:",) and last in (*"};:",)
     return block.kind in LISTS and before in (*"{,",) and (last == "," or after == ["}"])
@@ -217,10 +218,13 @@ def variants(history: History) -> list[WeaveError]:
         file: find(file, text, tuple(guards.read(text, file, history.story)[0]), history.story).rows
         for file, text in _sources(history)
     }
+    seen: set[tuple[Symbol, str]] = set()  # most files are the same at many stages
     for stage in history.story.stages:
         for s in history.index(stage).symbols:
-            if s.kind != "function" or not s.defined:
+            version = (s, history.text(stage, s.file))
+            if s.kind != "function" or not s.defined or version in seen:
                 continue
+            seen.add(version)
             key = (s.file, s.qualified, re.sub(r"\s", "", s.args))
             lines = history.text(stage, s.file).splitlines()
             origins = history.origins(stage, s.file)

@@ -76,14 +76,18 @@ def _included(text: str) -> tuple[str, ...]:
     return tuple(INCLUDE.findall(text))
 
 
-def read_by(file: str, tree: dict[str, str]) -> set[str]:
-    """Returns the external headers that a file includes, directly or through our headers."""
+def read_by(file: str, tree: dict[str, str], known: dict[str, set[str]]) -> set[str]:
+    """Returns the external headers that a file includes, directly or through our headers.
+    `known` holds the results for other files of the tree."""
     seen, external, pending = set(), set(), [file]
     while pending:
         path = pending.pop()
         if path in seen:
             continue
         seen.add(path)
+        if path in known:
+            external |= known[path]
+            continue
         for name in _included(tree[path]):
             if f"code/{name}" in tree:
                 pending.append(f"code/{name}")
@@ -95,8 +99,10 @@ def read_by(file: str, tree: dict[str, str]) -> set[str]:
 def check(history: History) -> Iterator[WeaveError]:
     for stage in history.story.stages:
         tree = history.tree(stage)
-        for file in (path for path in tree if path.startswith("code/") and path.endswith(SOURCES)):
-            included = read_by(file, tree)
+        files = [path for path in tree if path.startswith("code/") and path.endswith(SOURCES)]
+        known: dict[str, set[str]] = {}
+        for file in sorted(files, key=lambda path: history.story.births[path].number):
+            included = known[file] = read_by(file, tree, known)
             for name, line in _used_names(tree[file]).items():
                 wanted = headers_of(name)
                 if wanted and not included.intersection(wanted):

@@ -8,11 +8,13 @@ from __future__ import annotations
 
 from functools import lru_cache
 from html import escape
+from itertools import starmap
+from typing import Any
 
 import pygments
-from pygments.lexer import Lexer
+from pygments.lexer import Lexer, inherit
 from pygments.lexers import CppLexer
-from pygments.token import STANDARD_TYPES
+from pygments.token import STANDARD_TYPES, Name, Operator, Punctuation, Whitespace
 
 from weave.cpp.symbols import brief
 from weave.disk_cache import cached
@@ -34,32 +36,45 @@ NEAR = 3  # context lines that the diff view keeps beside a change
 TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ctx")}
 
 
+class FastCppLexer(CppLexer):
+    """Yields the same tokens as CppLexer, which tries dozens of rules before the frequent ones."""
+
+    FREQUENT = (
+        (r"[(),\]]|\.(?!\d)", Punctuation),
+        (r"(?<=\S) +", Whitespace),
+        (r"[!&*+=:<>]", Operator),
+        # A name in camel case is not a keyword. Only the first name of a line can be a label.
+        (r"(?<=.)(?:std|[a-z]+[A-Z]\w*|[A-Z][a-z]\w*|[a-z]+_)(?=[ (),.:;<>&{])", Name),
+    )
+    tokens = {"statement": [*FREQUENT, inherit], "function": [*FREQUENT, inherit]}
+
+
 @lru_cache(maxsize=512)
 def highlighted(text: str) -> list[str]:
     """The lines of a C++ text as HTML spans in Pygments' classes."""
     lines: list[str] = cached(
-        ROOT, "coloured", (pygments.__version__, text), lambda: coloured(text, CppLexer)
+        ROOT, "coloured", (pygments.__version__, text), lambda: coloured(text, FastCppLexer)
     )
     return lines
 
 
 def coloured(text: str, lexer: type[Lexer]) -> list[str]:
     """Returns the lines of a text as escaped HTML, with spans in Pygments' classes."""
-    lines = [""]
-    for kind, value in lexer(stripnl=False, ensurenl=False).get_tokens(text):
-        css = ""
-        while kind is not None and not css:
-            css = STANDARD_TYPES.get(kind, "")
-            kind = kind.parent
-        for n, piece in enumerate(value.split("\n")):
-            if n:
-                lines.append("")
-            if piece.isspace():
-                lines[-1] += piece
-            elif piece:
-                whole = escape(piece, quote=False)
-                lines[-1] += f'<span class="{css}">{whole}</span>' if css else whole
-    return lines
+    tokens = lexer(stripnl=False, ensurenl=False).get_tokens(text)
+    return "".join(starmap(_spans, tokens)).split("\n")
+
+
+@lru_cache(maxsize=16384)
+def _spans(kind: Any, value: str) -> str:
+    """Returns a token as HTML, with one span for each of its lines."""
+    css = ""
+    while kind is not None and not css:
+        css = STANDARD_TYPES.get(kind, "")
+        kind = kind.parent
+    return "\n".join(
+        f'<span class="{css}">{piece}</span>' if css and piece.strip() else piece
+        for piece in escape(value, quote=False).split("\n")
+    )
 
 
 def _line(row: Row, old: list[str], new: list[str], far: bool, fold_comment: bool) -> str:

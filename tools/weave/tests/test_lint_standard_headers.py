@@ -11,7 +11,7 @@ def test_includes_of_our_own_headers_are_followed():
         "code/raft/a.hpp": '#include "base/b.hpp"\n',
         "code/base/b.hpp": "#include <vector>\n",
     }
-    assert read_by("code/raft/a.cpp", tree) == {"map", "vector"}
+    assert read_by("code/raft/a.cpp", tree, {}) == {"map", "vector"}
 
 
 def test_one_of_several_headers_is_enough():
