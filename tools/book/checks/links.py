@@ -2,8 +2,10 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable
 from functools import cache
+from io import BytesIO
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
@@ -20,6 +22,8 @@ ATTRIBUTES = {
     "object": ("data",),
     "image": ("href", "xlink:href"),
 }
+# Most elements are highlighted tokens. They have no link or anchor, so the parser is spared them.
+TOKEN = re.compile(rb'<span class="\w+">[^<\n]*</span>')
 
 
 class Page:
@@ -32,7 +36,7 @@ class Page:
         from lxml import etree  # which comes with the tests' packages
 
         read = etree.HTMLParser(encoding="utf-8", huge_tree=True)
-        tree = etree.parse(str(path), read)
+        tree = etree.parse(BytesIO(TOKEN.sub(b"", path.read_bytes())), read)
         if tree.getroot() is None:  # an empty file
             return
         self.anchors.update(tree.xpath("//@id | //a/@name", smart_strings=False))
