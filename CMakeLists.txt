@@ -33,6 +33,10 @@ if(NOT CMAKE_BUILD_TYPE)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 17)
+  # Clang 19 warns of [x = x], which Clang 14 needs in order to capture a structured binding.
+  add_compile_options(-Wno-shadow)
+endif()
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # failures say code/raft/log.cpp
 
 set(BOOK_SANITIZE "" CACHE STRING "sanitizers for everything: 'thread' or 'address,undefined'")

@@ -6,7 +6,7 @@
 namespace explore {
 namespace {
 
-std::string quoted(std::string_view text) {
+std::string asJson(std::string_view text) {
   std::string out = "\"";
   for (const char c : text) {
     if (c == '"' || c == '\\') out += '\\';
@@ -99,30 +99,30 @@ std::string Recorder::json(Line line, std::size_t number) const {
     return std::ranges::find(channels_, name, &decltype(channels_)::value_type::first);
   });
   std::string out =
-      "{\"seq\":" + std::to_string(number) + ",\"kind\":" + quoted(line.kind);
-  if (!line.lane.empty()) out += ",\"lane\":" + quoted(line.lane);
-  if (!line.to.empty()) out += ",\"to\":" + quoted(line.to);
-  if (line.channels.size() == 1) out += ",\"channel\":" + quoted(line.channels.front());
+      "{\"seq\":" + std::to_string(number) + ",\"kind\":" + asJson(line.kind);
+  if (!line.lane.empty()) out += ",\"lane\":" + asJson(line.lane);
+  if (!line.to.empty()) out += ",\"to\":" + asJson(line.to);
+  if (line.channels.size() == 1) out += ",\"channel\":" + asJson(line.channels.front());
   if (line.channels.size() > 1) {
     out += ",\"channels\":[";
     for (const auto& name : line.channels) {
-      out += (out.back() == '[' ? "" : ",") + quoted(name);
+      out += (out.back() == '[' ? "" : ",") + asJson(name);
     }
     out += "]";
   }
-  if (!line.text.empty()) out += ",\"text\":" + quoted(line.text);
+  if (!line.text.empty()) out += ",\"text\":" + asJson(line.text);
   return out + "}";
 }
 
 std::string Recorder::json() const {
-  std::string out = "{\"title\":" + quoted(title_) + ",\n\"lanes\":[";
+  std::string out = "{\"title\":" + asJson(title_) + ",\n\"lanes\":[";
   for (const Lane& lane : lanes_) {
-    out += (out.back() == '[' ? "" : ",") + ("{\"id\":" + quoted(lane.id));
-    out += ",\"label\":" + quoted(lane.label) + "}";
+    out += (out.back() == '[' ? "" : ",") + ("{\"id\":" + asJson(lane.id));
+    out += ",\"label\":" + asJson(lane.label) + "}";
   }
   out += "],\n\"channels\":[";
   for (const auto& [name, capacity] : channels_) {
-    out += (out.back() == '[' ? "" : ",") + ("{\"name\":" + quoted(name));
+    out += (out.back() == '[' ? "" : ",") + ("{\"name\":" + asJson(name));
     out += ",\"capacity\":" + std::to_string(capacity) + "}";
   }
   out += "],\n\"events\":[\n";

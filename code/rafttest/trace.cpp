@@ -313,7 +313,7 @@ std::string Trace::lanes() const {
 
 std::string Trace::json() {
   drawLogs();
-  return text("{\"title\":", quoted(title_), ",\n\"lanes\":", lanes(),
+  return text("{\"title\":", rafttest::quoted(title_), ",\n\"lanes\":", lanes(),
               ",\n\"channels\":[],\n\"events\":", jsonArray(events_), "}\n");
 }
 

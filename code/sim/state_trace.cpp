@@ -49,7 +49,7 @@ std::string object(
 }
 
 std::string idOf(NodeId id) {
-  return quoted(text(id));
+  return rafttest::quoted(text(id));
 }
 
 std::string idsOf(const raft::quorum::MajorityConfig& voters) {
@@ -68,7 +68,7 @@ Index commitOf(const Message& m) {
 std::string messageOf(const Message& m) {
   const bool isSnapshot = m.type == MessageType::MsgSnap;
   return object({
-      {"type", quoted(name(m.type))},
+      {"type", rafttest::quoted(name(m.type))},
       {"term", text(m.term)},
       {"from", idOf(m.from)},
       {"to", idOf(m.to)},
