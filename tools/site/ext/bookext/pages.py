@@ -87,7 +87,7 @@ def theme_files(app, exception):
     script = static / "scripts" / "furo.js"
     if script.exists():
         text = script.read_text(encoding="utf-8")
-        first = re.match(r'import (\w+) from "\./([\w.-]+)";\n', text)
+        first = re.match(r'import (?:\* as )?(\w+) from "\./([\w.-]+)";\n', text)
         if first:
             other = (script.parent / first[2]).read_text(encoding="utf-8")
             script.write_text(f"{other}\n{text[first.end() :]}", encoding="utf-8")
