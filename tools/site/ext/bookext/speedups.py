@@ -13,13 +13,11 @@ import sphinx
 from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.domains import cpp
-from sphinx.environment import BuildEnvironment
 from sphinx.transforms import SphinxSmartQuotes
 
 TYPOGRAPHY = re.compile(r"""['"\\&]|--|\. ?\.""")  # quotes, escapes, dashes and ellipses
 
 _original_tokens = SphinxSmartQuotes.get_tokens
-_original_clear_doc = BuildEnvironment.clear_doc
 
 
 def find_all(root: nodes.Node, kind: type) -> Iterator[Any]:
@@ -42,12 +40,6 @@ def quote_tokens(transform: Any, texts: list[nodes.Text]) -> Iterator[tuple[str,
         yield kind if TYPOGRAPHY.search(text) else "literal", text
 
 
-def _clear_doc(env: BuildEnvironment, docname: str) -> None:
-    """Skips the walk through all C++ symbols for a page that has never been read."""
-    if docname in env.all_docs:
-        _original_clear_doc(env, docname)
-
-
 def _newest_id(declaration: Any) -> str:
     """Computes an ID once, because each cross-reference asks for the IDs of a whole scope."""
     if not hasattr(declaration, "book_id"):
@@ -63,7 +55,6 @@ def setup(app: Sphinx) -> None:
     replacements: list[tuple[type, str, Any]] = [
         (nodes.Node, "_fast_findall", find_all),
         (SphinxSmartQuotes, "get_tokens", quote_tokens),
-        (BuildEnvironment, "clear_doc", _clear_doc),
     ]
     if sphinx.version_info < (6,):  # Debian 12; these two rely on the internals of that version
         replacements += [
