@@ -43,7 +43,6 @@ export const COMPILE = [
   // What this platform lacks; GoogleTest and everything that is linked with it must agree.
   "-DGTEST_HAS_PTHREAD=0",
   "-DGTEST_HAS_EXCEPTIONS=0",
-  "-DGTEST_HAS_DEATH_TEST=0",
   "-DGTEST_HAS_STREAM_REDIRECTION=0",
   "-D_WASI_EMULATED_SIGNAL",
   "-I",
