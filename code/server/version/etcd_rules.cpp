@@ -72,8 +72,19 @@ bool EtcdRules::prepareFor(const raftpb::Message& m) {
   const auto version = sender == peers.end() ? std::nullopt : askPeer(*sender);
   const bool hasResponded =
       version && (version->program != PeerProgram::Raftetcd || copyReleasesOf(*sender));
-  // A witness does not ask its peers in the background.
-  if (!hasResponded || (isWitness_ && !areKnown())) askAllPeers();
+  // A witness does not ask its peers in the background. Only learners need a release.
+  const auto mayConcernLearner = [&](const raftpb::Entry& entry) {
+    if (!mayDependOnRelease(entry)) return false;
+    const raftpb::ConfChangeV2 change = *raft::confchange::changeIn(entry);
+    if (!updatesOnlyUrls(change)) return true;
+    const raft::NodeId id = change.changes.front().nodeId;
+    const std::vector<MemberInfo> members = cluster_.members();
+    const auto updated = std::ranges::find(members, id, &MemberInfo::id);
+    return updated == members.end() || updated->isLearner;
+  };
+  const bool needsRelease =
+      isWitness_ && !areKnown() && std::ranges::any_of(m.entries, mayConcernLearner);
+  if (!hasResponded || needsRelease) askAllPeers();
   const bool isPrepared = hasResponded || !etcds().empty();
   constexpr int kMaxDrops = 3;
   const csp::MutexLock lock(lock_);
@@ -87,12 +98,19 @@ bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
   using enum raftpb::ConfChangeType;
   const bool isAppend = m.type == raftpb::MessageType::MsgApp;
   if (!isAppend && m.type != raftpb::MessageType::MsgProp) return true;
+  // A witness suspects every silent voter of being an etcd. If none is, and no suspect
+  // has left, the witness acts as if all had responded in time.
+  const auto trustsReports = [this] {
+    const csp::MutexLock lock(lock_);
+    return isWitness_ && removedAt_.empty();
+  };
   const auto mustWait = [&](const raftpb::Entry& entry) {
     if (!raft::confchange::isReadable(entry)) return false;
     const auto change = raft::confchange::changeIn(entry);
     if (!change || (isAppend && entry.index <= applied)) return false;
     const auto undecided = cluster_.undecidedLearners();
-    if (undecided.empty() ? areKnown() : !etcds().empty()) return false;
+    if (!etcds().empty()) return false;
+    if ((undecided.empty() || trustsReports()) && areKnown()) return false;
     for (const auto& [type, id] : change->changes) {
       if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
       if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;

@@ -289,6 +289,32 @@ TEST_F(RulesOfANewMember, ComeFromTheEtcdIfTheLeaderOfAWitnessStoresNoRelease) {
   EXPECT_EQ(witness.ask(EtcdFix::LearnerUpdate), true);
 }
 
+TEST_F(RulesOfANewMember, LetAWitnessAskOnlyTheLeaderAboutAVotersUpdate) {
+  cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddNode, 3}}});
+  EtcdRules witness(
+      options_.peer, cluster_, [this] { return peers_; }, true);
+  EXPECT_TRUE(witness.prepareFor(appendOf(3, update(3))));
+  EXPECT_EQ(peer(2).requests(), 0);
+}
+
+TEST_F(RulesOfANewMember, LetAWitnessContinueIfNoVoterTurnsOutToBeAnEtcd) {
+  cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
+  cluster_.setUndecided(4, true);
+  EtcdRules witness(
+      options_.peer, cluster_, [this] { return peers_; }, true);
+  const auto acceptsPromotion = [&] {
+    raftpb::Message m = appendOf(3, promotion());
+    return witness.holdBack(m, m.index) && !m.entries.empty();
+  };
+  witness.onReport(member(3), {.program = PeerProgram::Raftetcd});
+  EXPECT_FALSE(acceptsPromotion());
+  witness.onReport(member(2), {.program = PeerProgram::Raftetcd});
+  EXPECT_TRUE(acceptsPromotion());
+  witness.noteRemovals(
+      appendOf(3, {.type = ConfChangeType::ConfChangeRemoveNode, .nodeId = 5}).entries);
+  EXPECT_FALSE(acceptsPromotion()) << "the removed member may have been an etcd";
+}
+
 TEST_F(RulesOfANewMember, ComeFromAPeerWhileTheEtcdIsDown) {
   storeAtPeer(7);
   EXPECT_EQ(ask(), true);
