@@ -98,19 +98,12 @@ bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
   using enum raftpb::ConfChangeType;
   const bool isAppend = m.type == raftpb::MessageType::MsgApp;
   if (!isAppend && m.type != raftpb::MessageType::MsgProp) return true;
-  // A witness suspects every silent voter of being an etcd. If none is, and no suspect
-  // has left, the witness acts as if all had responded in time.
-  const auto trustsReports = [this] {
-    const csp::MutexLock lock(lock_);
-    return isWitness_ && removedAt_.empty();
-  };
   const auto mustWait = [&](const raftpb::Entry& entry) {
     if (!raft::confchange::isReadable(entry)) return false;
     const auto change = raft::confchange::changeIn(entry);
     if (!change || (isAppend && entry.index <= applied)) return false;
     const auto undecided = cluster_.undecidedLearners();
-    if (!etcds().empty()) return false;
-    if ((undecided.empty() || trustsReports()) && areKnown()) return false;
+    if (undecided.empty() ? areKnown() : !etcds().empty()) return false;
     for (const auto& [type, id] : change->changes) {
       if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
       if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;

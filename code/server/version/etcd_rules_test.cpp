@@ -297,7 +297,9 @@ TEST_F(RulesOfANewMember, LetAWitnessAskOnlyTheLeaderAboutAVotersUpdate) {
   EXPECT_EQ(peer(2).requests(), 0);
 }
 
-TEST_F(RulesOfANewMember, LetAWitnessContinueIfNoVoterTurnsOutToBeAnEtcd) {
+// Only an etcd proposes an update without the learner flag, so one of the raftetcds must
+// have been that etcd.
+TEST_F(RulesOfANewMember, MakeAWitnessWaitForTheReleaseOfAConvertedEtcd) {
   cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
   cluster_.setUndecided(4, true);
   EtcdRules witness(
@@ -309,10 +311,9 @@ TEST_F(RulesOfANewMember, LetAWitnessContinueIfNoVoterTurnsOutToBeAnEtcd) {
   witness.onReport(member(3), {.program = PeerProgram::Raftetcd});
   EXPECT_FALSE(acceptsPromotion());
   witness.onReport(member(2), {.program = PeerProgram::Raftetcd});
+  EXPECT_FALSE(acceptsPromotion());
+  witness.releases().set(9, {.release = {{3, 5}, 21}});  // the manual's remedy
   EXPECT_TRUE(acceptsPromotion());
-  witness.noteRemovals(
-      appendOf(3, {.type = ConfChangeType::ConfChangeRemoveNode, .nodeId = 5}).entries);
-  EXPECT_FALSE(acceptsPromotion()) << "the removed member may have been an etcd";
 }
 
 TEST_F(RulesOfANewMember, ComeFromAPeerWhileTheEtcdIsDown) {
