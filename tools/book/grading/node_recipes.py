@@ -3,13 +3,13 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
 from book.common import process
-from book.grading.node_sources import BUILD, CPP, LIBRARIES, RUN, Project, is_test
+from book.grading.node_sources import BUILD, CMAKE, CPP, LIBRARIES, RUN, Project, is_test
 
 PROGRAM = "raft"  # the program that a Makefile must build
 OUTPUT = "node.out"  # the compiler's output for a project without a Makefile or scripts
@@ -22,6 +22,9 @@ JAVA_MAIN = re.compile(rb"\bstatic\s+(?:public\s+)?void\s+main\s*\(")
 JAVA_PACKAGE = re.compile(rb"^\s*package\s+([^\s;]+)\s*;", re.MULTILINE)
 JAVA_TEST = re.compile(rb"(?m)^\s*import\s+(static\s+)?(org\.)?(junit|testng|mockito|assertj)\b")
 GO_MAIN = re.compile(rb"(?m)^package main\b")
+CMAKE_TEST = re.compile(
+    r"(?i)(?:add_test\s*\(\s*(?:NAME\s+)?\S+\s+(?:COMMAND\s+)?|discover_tests\s*\(\s*)([\w.+-]+)"
+)
 # The build has no network, so FetchContent must use the installed libraries.
 CMAKE_OPTIONS = (
     "-DBUILD_TESTING=OFF",
@@ -55,14 +58,16 @@ def build(project: Project, run: Run) -> Start:
     return RECIPES[project.kind](project, run)
 
 
-def _choose(programs: list[str], if_none: str) -> tuple[str, str]:
-    """Returns the path that most likely names the node, and a remark if there was a choice."""
+def _choose(programs: list[str], if_none: str, tests: Collection[str] = ()) -> tuple[str, str]:
+    """Returns the path that most likely names the node, and a remark if there was a choice.
+    `tests` names the programs that the build runs as tests."""
 
-    def rank(path: str) -> tuple[bool, bool, bool, str]:
+    def rank(path: str) -> tuple[bool, bool, bool, bool, str]:
         name = Path(path).stem.lower()
         is_tool = is_test(path) or bool(re.search("test|bench|cli|ctl|demo", name))
-        is_plausible = re.search("raft|node|server|main", name)
-        return is_tool, name not in ("", "node", PROGRAM), not is_plausible, name
+        is_plausible = re.search("raft|node|server|main|store|kv", name)
+        is_usual = name in ("", "node", PROGRAM)
+        return is_tool, not is_usual, Path(path).name in tests, not is_plausible, name
 
     if not programs:
         raise BuildError(if_none)
@@ -93,11 +98,12 @@ def _make(_: Project, run: Run) -> Start:
     return Start([f"./{PROGRAM}"])
 
 
-def _cmake(_: Project, run: Run) -> Start:
+def _cmake(project: Project, run: Run) -> Start:
     run("cmake", "-S", ".", "-B", OUTPUT, "-G", "Ninja", *CMAKE_OPTIONS)
     targets = run("ninja", "-C", OUTPUT, "-t", "targets", "all")
     programs = re.findall(r"(?m)^(.+): \w+_EXECUTABLE_LINKER", targets)
-    program, guess = _choose(programs, "CMakeLists.txt adds no executable")
+    text = b"\n".join(project.files[path] for path in project.named(CMAKE)).decode(errors="replace")
+    program, guess = _choose(programs, f"{CMAKE} adds no executable", CMAKE_TEST.findall(text))
     run("ninja", "-C", OUTPUT, "-j", "2", program)
     return Start([str(Path(OUTPUT, program))], guess)
 

@@ -32,6 +32,11 @@ TEST_PATH = re.compile(r"(^|[/_-])(?i:(unit)?tests?|testdata)($|[/_.-])|Tests?\.
 CARGO_RUN = re.compile(
     rb"(((#|cd |set ).*|\r)?\n)*(exec )?cargo run( -q| --quiet| --release| --offline)*\s*"
 )
+# A project has each of these once: the definition of its node, and the call that starts the node.
+NODE_MARKERS = (
+    re.compile(rb"(?m)^(?:public )?(?:class|type) Node\b(?!;)"),
+    re.compile(rb"(?m)^[ \t]*(?:Host::|Host\.|glue\.)?serve\("),
+)
 VENDOR = "vendor"  # cargo verifies the checksum of every file in this folder
 LIBRARY_FOLDERS = (VENDOR, "third_party", "external")
 LIBRARIES = ".libraries"  # the folder in which the build finds `Project.libraries`
@@ -68,7 +73,8 @@ def find(work: Work) -> list[Project]:
         if kinds[folder] and not any(_is_part_of(folder, root) for root in roots):
             roots.append(folder)
             if (project := _read(label, folder, kinds[folder])) not in found:
-                found.append(project)
+                parents = [parent for _, parent in folders if parent in folder.parents]
+                found.append(_with_outer_environment(project, parents))
     tests = [project for project in found if is_test(project.label)]
     if tests and len(found) == len(tests) + 1:
         (project,) = (project for project in found if project not in tests)
@@ -197,10 +203,29 @@ def _read(label: str, root: Path, kinds: list[str]) -> Project:
         guess = f"it could be built in several ways ({', '.join(kinds)})"
     elif not _kinds(root):
         guess = f"it does not have {LAYOUTS}, so the grader guessed how to start it"
-    project = Project(kinds[0], files, label or ".", guess, tuple(dropped))
+    project = Project(kinds[0], files, label or ".", guess or _versions(files), tuple(dropped))
     for name, path in dropped.items():
         if kinds[0] in ("python", "scripts") and name.endswith("/") and is_environment(path):
             return replace(project, environment=name.rstrip("/"), libraries=_libraries(path))
+    return project
+
+
+def _versions(files: dict[str, bytes]) -> str:
+    """Returns a remark if the student's work may be in an unused file, such as `node (1).py`."""
+    sources = {p: data for p, data in files.items() if not is_test(p) and not p.endswith(".md")}
+    for marker in NODE_MARKERS:
+        paths = {data: path for path, data in sources.items() if marker.search(data)}.values()
+        if len(paths) > 1:
+            return f"it has several versions of the node ({', '.join(paths)}), and only one ran"
+    return ""
+
+
+def _with_outer_environment(project: Project, parents: list[Path]) -> Project:
+    """Adds the nearest virtual environment in `parents`, for sources in a folder such as src/."""
+    if project.kind == "python" and not project.environment:
+        for path in (path for parent in reversed(parents) for path in sorted(parent.iterdir())):
+            if not path.is_symlink() and is_environment(path):
+                return replace(project, environment=".venv", libraries=_libraries(path))
     return project
 
 

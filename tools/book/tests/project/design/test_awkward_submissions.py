@@ -66,7 +66,13 @@ LAYOUTS = {
     },
     "environment": {"anna": WITH_LIBRARY | {"Makefile": "test:\n\tpytest\n"}},
     "activated": {"anna": WITH_LIBRARY | {"run.sh": ". env/bin/activate\npython node.py\n"}},
+    "outer environment": {"anna": ENVIRONMENT, "anna/src": starting_with("import graphs.node")},
     "cmake": {"anna": WRAPPED | CMAKE},
+    "ctest": {
+        "anna": WRAPPED | {"main.c": C, "check.c": "int main() {}\n"},
+        "anna/CMakeLists.txt": "project(kv C)\nadd_executable(kv main.c)\n"
+        "add_executable(check_kv check.c)\nadd_test(NAME all COMMAND check_kv)\n",
+    },
     "build folder": {
         "anna": WRAPPED | {"a.c": C, "build/a.o": ""},
         "anna/Makefile": "all: raft\n\t./tests\nraft:\n\tcc a.c -o build/a\n\tcp build/a raft\n",
@@ -95,6 +101,7 @@ WITHHELD = {
     "library": (starting_with("import graphs"), "No module named 'graphs'", "install it"),
     "log file": (starting_with("open('raft.log', 'w')"), "raft.log", "only to /tmp"),
     "banner": (starting_with("print('hello')"), "hello", "to standard error"),
+    "second version": (starter("python") | {"node (1).py": PYTHON["node.py"]}, "(1).py", "by hand"),
     "silent exit": ({"node.py": ""}, "exited with status 0", "by hand"),
     "silent build": ({"run.sh": "", "build.sh": "exit 3"}, "status 3", "by hand"),
     "dropped": (
