@@ -248,7 +248,7 @@ def _libraries(environment: Path) -> dict[str, bytes]:
         str(path.relative_to(packages)): path.read_bytes()
         for packages in _walk(environment)
         if packages.name == "site-packages" and packages.is_dir() and not packages.is_symlink()
-        for path in _walk(packages)
+        for path in _walk(packages, is_vendored=True)  # a package may have a folder named build
         if _is_readable(path) and not _is_left_out(path)
         if path.relative_to(packages).parts[0] not in INSTALLERS
     }

@@ -28,6 +28,7 @@ ENVIRONMENT = {
     "env/pyvenv.cfg": "home = /opt/homebrew/bin\n",
     "env/bin/activate": "export PATH=/Users/anna/env/bin\n",
     "env/lib/python3.13/site-packages/graphs/node.py": "",
+    "env/lib/python3.13/site-packages/graphs/build/tree.py": "",
     "env/lib/python3.13/site-packages/graphs/fast.c": "",
 }
 CMAKE = {
@@ -57,7 +58,7 @@ def catching(line: str, handler: str) -> dict[str, str]:
 WRONG_ANSWER = "host.reply({**body, 'client': sender}, {'type': 'read_ok', 'value': -1})"
 GO_REPLY = "n.host.Reply(request, n.execute(request))"
 GO_WITH_OS = edited(GO, "node.go", "package main\n", 'package main\nimport "os"\n')
-WITH_LIBRARY = starting_with("import graphs.node") | ENVIRONMENT
+WITH_LIBRARY = starting_with("import graphs.node, graphs.build.tree") | ENVIRONMENT
 LAYOUTS = {
     "tarball": {"anna.tar.gz": inside("raft", PYTHON)},
     "canvas": {
