@@ -11,6 +11,7 @@ import json
 import re
 import shlex
 import shutil
+from collections.abc import Callable
 from pathlib import Path
 
 from book.common import process
@@ -137,14 +138,19 @@ def _precompile(command: list[str], build: Path, header: Path, env: dict[str, st
             env=env,
             timeout=300,
         ).ok:
-            known = _fingerprint(command, header)
-            stamp.write_text(known)
-            # ccache hashes this checksum file instead of reading a hundred megabytes.
-            header.with_suffix(".hpp.gch.sum").write_text(digest(known))
+            stamp.write_text(_fingerprint(command, header))
+            # ccache hashes this checksum file instead of reading a hundred megabytes. It ignores
+            # the files' times, so a package update that changes no header keeps the objects valid.
+            contents = _fingerprint(command, header, lambda path: digest(path.read_bytes()))
+            header.with_suffix(".hpp.gch.sum").write_text(digest(contents))
             temporary.replace(compiled)
 
 
-def _fingerprint(command: list[str], header: Path) -> str:
+def _fingerprint(
+    command: list[str],
+    header: Path,
+    version_of: Callable[[Path], object] = lambda path: path.stat().st_mtime_ns,
+) -> str:
     """Describes all inputs of a precompiled header. They include the system headers that it last
     read, because clang rejects a precompiled header after a package update."""
     read = header.with_suffix(".d")
@@ -152,8 +158,8 @@ def _fingerprint(command: list[str], header: Path) -> str:
     compiler = Path(shutil.which(command[0]) or command[0]).resolve()
     # The header's own path differs between clones, so its text is used instead.
     files = [compiler, *(Path(name) for name in names if name not in ("\\", str(header)))]
-    times = (f"{path} {path.stat().st_mtime_ns}" for path in files if path.exists())
-    return "\n".join([shlex.join(command), header.read_text(encoding="utf-8"), *times])
+    versions = (f"{path} {version_of(path)}" for path in files if path.exists())
+    return "\n".join([shlex.join(command), header.read_text(encoding="utf-8"), *versions])
 
 
 def _command(entries: list[dict[str, str]], header: Path) -> list[str]:

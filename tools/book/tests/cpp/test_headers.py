@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import os
 import shutil
 from pathlib import Path
 
@@ -67,6 +68,19 @@ def test_a_changed_system_header_recompiles_the_header(tmp_path, header_path, mo
     monkeypatch.setattr(headers, "_seen", {})  # as in the next command
     headers.precompile(build, header_path.parent, {})
     assert compiled.stat().st_mtime_ns != first
+
+
+def test_ccache_keeps_its_objects_unless_a_system_header_has_another_text(tmp_path, header_path):
+    system = tmp_path / "system.hpp"
+    header_path.write_text(f'#include "{system}"\n')
+    checksums = []
+    for time, text in enumerate(["int a();\n", "int a();\n", "int b();\n"]):
+        system.write_text(text)
+        os.utime(system, (time, time))
+        build = configured(tmp_path / str(time), header_path, "-O0")
+        headers.precompile(build, header_path.parent, {})
+        checksums.append(header_path.with_suffix(".hpp.gch.sum").read_text())
+    assert checksums[0] == checksums[1] != checksums[2]
 
 
 def test_another_forced_include_does_not_recompile_the_header(tmp_path, header_path):
