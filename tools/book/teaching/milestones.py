@@ -29,6 +29,8 @@ PAGES = (
 )
 # raftcheck writes a long log if the seed leaves this remainder.
 LONG_LOG_PERIOD, LONG_LOG_REMAINDER = 100, 10
+# A run of the store is cheap, but so short that most runs miss a cas that changes nothing.
+MIN_STORE_SEEDS = 30
 ESTIMATE = "About {hours} hours. This is an estimate, and was not measured in a class."
 IN_ORDER = "A row earns its points only if it and all rows above it are met."
 
@@ -49,6 +51,8 @@ class Row:
     def seeds(self, chosen: range) -> range:
         """Returns the seeds to run. A long log needs only one run, with the first suitable seed at
         or after the start of `chosen`."""
+        if self.until == "store":
+            return range(chosen.start, max(chosen.stop, chosen.start + MIN_STORE_SEEDS))
         if not self.is_long_log:
             return chosen
         seed = chosen.start + (LONG_LOG_REMAINDER - chosen.start) % LONG_LOG_PERIOD

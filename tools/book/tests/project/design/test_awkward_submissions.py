@@ -151,10 +151,11 @@ FINAL = {
 }
 
 
-def graded(folder, uploads):
+def graded(folder, uploads, seed=1):
     """Returns the only student's points and feedback, and the rows of the review list."""
     course, out = folder / "course.toml", folder / "out"
-    hand_in(folder, {"in": uploads, course.name: '[[exercise]]\nid = "project/store"\nseeds = 1\n'})
+    sheet = f'[[exercise]]\nid = "project/store"\nseeds = "{seed}..{seed}"\n'
+    hand_in(folder, {"in": uploads, course.name: sheet})
     assert batch.run(folder / "in", [], course, out, 1)
     (row,), review = (
         list(csv.DictReader((out / name).read_text("utf-8-sig").splitlines()))
@@ -196,6 +197,12 @@ def test_a_broken_rule_is_final_and_the_feedback_names_what_was_left_out(tmp_pat
     points, feedback, review = graded(tmp_path, {"anna": files})
     assert (points, review) == ("0", [])
     assert "The grader left out: old.o, run.log, target/" in feedback
+
+
+@pytest.mark.parametrize("seed", [8101, 8102, 8103])
+def test_a_cas_that_changes_nothing_fails_even_with_one_seed(tmp_path, seed):
+    files = on_request("body['to'] = body.get('from')")
+    assert graded(tmp_path, {"anna": files}, seed)[0] == "0"
 
 
 def test_an_upload_that_cannot_be_read_has_a_row_and_is_counted(tmp_path, capsys):
