@@ -34,9 +34,10 @@ def task(exercise: Exercise) -> Task:
     """Returns the code to withhold: a Fill's functions, a Hunt's files or a Kill's tests."""
     index = workspace.symbols(exercise.stage)
     tests = [file for file in workspace.tree(exercise.stage) if file.endswith("_test.cpp")]
+    label = "Left out while you write your own test" if exercise.mutants else "Yours to write"
     return Task(
         exercise.title,
-        "Your copy contains a bug for you to find" if exercise.bugs else "Yours to write",
+        "Your copy contains a bug for you to find" if exercise.bugs else label,
         f"chapters/{exercise.chapter}",
         f"exercise-{exercise.path.name}",
         functions=tuple(index.find(hole.symbol).qualified for hole in exercise.holes),

@@ -48,6 +48,7 @@ def instructions() -> str:
     if not version:
         return f"{text}Ask your teacher for the course's copy of *Raft, Step by Step*.\n"
     text += "Use this commit of *Raft, Step by Step*, because other commits may test differently.\n"
+    text += "Only commands that start with `./book` need the clone. Keep it for all sheets.\n"
     if not address:
         text += "Ask your teacher for the repository's ADDRESS.\n"
     return (

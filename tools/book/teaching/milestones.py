@@ -112,7 +112,7 @@ class Milestone:
             self.task,
             ESTIMATE.format(hours=self.hours),
             f"Read: {titles}.",
-            f"Rubric. {IN_ORDER}",
+            f"Rubric. {IN_ORDER} Your course may scale the total of {POINTS}.",
         ]
         lines = [textwrap.fill(text, 80, break_on_hyphens=False) + "\n" for text in paragraphs]
         for row in (*self.tests, *self.criteria):
@@ -122,7 +122,8 @@ class Milestone:
             )
             lines.append(f"       Checked by {row.checked_by}.")
         lines += ["", "To see your mark, run this command in a clone of the book:", ""]
-        lines += [f"    {self.command}", "", 'The page "Design your own Raft" says what to submit.']
+        lines += [f"    {self.command}", ""]
+        lines.append('The page "Design your own Raft" says how to create and submit my-raft.')
         return "\n".join(lines).replace("``", "`") + "\n"
 
 

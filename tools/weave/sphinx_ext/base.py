@@ -182,7 +182,8 @@ class WeaveDirective(SphinxDirective):
         link = nodes.reference("", task.title, refuri=f"{page}#{task.anchor}", internal=True)
         name = [nodes.literal("", code), nodes.Text(" · ")] if code else []
         words = nodes.Text(f"{task.label}: ")
-        return nodes.paragraph("", "", *name, words, link, classes=["b-yours"])
+        title = link if task.anchor else nodes.Text(task.title)  # it may be on another sheet
+        return nodes.paragraph("", "", *name, words, title, classes=["b-yours"])
 
     def inline(self, text: str, what: str = "") -> list[nodes.Node]:
         """An author's line."""
