@@ -149,6 +149,7 @@ void Server::run() {
       saveEtcdReleases();  // before the entries that depend on them
       versionMonitor_.etcdRules().noteRemovals(rd->committedEntries);
       process(rd);
+      if (isRunning) endOn(member_->syncVoterChange(*rd));
     });
     saveEtcdReleases();
   }

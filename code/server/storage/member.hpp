@@ -186,6 +186,11 @@ class Member {
   /// Returns Raft's configuration after the entry at applied().
   const raftpb::ConfState& members() const { return members_; }
 #endif
+#if STAGE >= JOIN_ETCD
+
+  /// Fsyncs the commit index of a persisted Ready that adds, promotes or removes a voter.
+  Error syncVoterChange(const raft::Ready& rd);
+#endif
 
  private:
 #if STAGE >= SERVER

@@ -40,6 +40,24 @@ Error Member::syncRemovalOfSecondVoter(const raft::Ready& rd) {
   return disk_.sync();
 }
 
+#if STAGE >= JOIN_ETCD
+// Without the commit index, a restart returns to the old voters. A majority of the new
+// voters might then be unable to elect the leader that would send the index again.
+Error Member::syncVoterChange(const raft::Ready& rd) {
+  if (!rd.entries.empty()) return {};  // their fsync has covered the commit index
+  const auto affectsVoters = [](const raftpb::ConfChangeSingle& single) {
+    return single.type == raftpb::ConfChangeType::ConfChangeAddNode ||
+           single.type == raftpb::ConfChangeType::ConfChangeRemoveNode;
+  };
+  for (const raftpb::Entry& entry : rd.committedEntries) {
+    const auto change = raft::confchange::changeIn(entry);
+    if (!change) continue;
+    if (std::ranges::any_of(change->changes, affectsVoters)) return disk_.sync();
+  }
+  return {};
+}
+
+#endif
 // The file is written before the snapshot that needs it.
 Result<raft::Ready> Member::saveReceivedFile(const raft::Ready& rd,
                                              std::size_t fileBytes) {
