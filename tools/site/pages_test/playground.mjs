@@ -23,7 +23,8 @@ async function succeeds(open, how) {
       least: Math.min(...buttons.map((button) => button.offsetHeight)),
     };
   });
-  await page.clock.pauseAt(Date.now() + 1e6); // time now passes only in runFor
+  // Time now passes only in runFor. After a long jump, the player would pause for an absent reader.
+  await page.clock.pauseAt(Date.now() + 20_000);
   await crash.click();
   const leader = page.locator(".cluster-card", { hasText: /leader/ });
   let seconds = 0; // on the page's clock
