@@ -19,9 +19,11 @@ from book.grading.handout_pages import EXTRA_PAGES, main_pages, tasks
 from bookext import build, etcd_pane, evening, exercises, guide, practice, reference, slides
 from weave.trees.history import History
 
-# The tutorial's list of all steps, and the fold with its finished file.
 TUTORIAL_OMISSIONS = re.compile(
-    r"^\.\. toctree::\n(?:\n|   .*\n)*|^\.\. fold::.*\n\n   \.\. evening-code:: raft\.cpp\n", re.M
+    r"^\.\. toctree::\n(?:\n|   .*\n)*"  # the list of all steps
+    r"|^\.\. fold::.*\n\n   \.\. evening-code:: raft\.cpp\n"  # the finished file
+    r"|^(?:Work in the editor|If you get stuck, take the solution)(?:.+\n)+",
+    re.M,
 )
 FRONT = """:hide-toc:
 
@@ -83,7 +85,7 @@ class Step(evening.Step):
         return exercise.hints[:count]
 
     def editor(self, exercise: Exercise) -> list[nodes.Node]:
-        text = "This handout has no editor and no solutions. Use the commands above."
+        text = "This handout has no editor and no solutions. Run the commands above in a clone."
         return [nodes.paragraph("", text)]
 
     def solution(self, exercise: Exercise) -> list[nodes.Node]:

@@ -9,6 +9,7 @@ sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 
 from book.exercises import model  # noqa: E402
 from book.grading import handout, handout_pages  # noqa: E402
+from bookext import course  # noqa: E402
 from weave.trees.history import History  # noqa: E402
 
 
@@ -21,3 +22,10 @@ def test_no_exercise_is_answered_by_the_code_on_its_page():
                 continue
             code = handout_pages.shown_code(history, chapter.slug, [handout_pages.task(exercise)])
             assert not [a for a in handout.answers(exercise) if a in code], exercise.id
+
+
+def test_the_tutorial_in_a_handout_refers_to_no_editor_or_solution():
+    source = [(ROOT / "docs/evening/store.rst").read_text(encoding="utf-8")]
+    course.adapt_source(None, "docs/evening/store", source)
+    assert "editor" not in source[0] and "take the solution" not in source[0]
+    assert "\n\n.. evening-exercise::\n\nYour file carries over" in source[0]
