@@ -85,7 +85,20 @@ def _scripts(project: Project, run: Run) -> Start:
     return Start(command(RUN))
 
 
-def _make(_: Project, run: Run) -> Start:
+def _make_or_cmake(project: Project, run: Run) -> Start:
+    """A student who switches to CMake often leaves the starter's Makefile behind."""
+    try:
+        return _make(run)
+    except BuildError as error:
+        if CMAKE not in project.files:
+            raise
+        try:
+            return _cmake(project, run)
+        except BuildError as second:
+            raise (second if "No rule to make" in error.done.output else error) from None
+
+
+def _make(run: Run) -> Start:
     try:
         run("make")
     except BuildError as error:
@@ -168,7 +181,7 @@ def _python(project: Project, run: Run) -> Start:
 
 RECIPES: dict[str, Callable[[Project, Run], Start]] = {
     "scripts": _scripts,
-    "make": _make,
+    "make": _make_or_cmake,
     "cmake": _cmake,
     "cargo": _cargo,
     "cpp": _cpp,

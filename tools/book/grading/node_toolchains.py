@@ -39,6 +39,8 @@ def find() -> Toolchains:
         homes.append(go)
         settings += [f"GOROOT={go}", "GOPROXY=off", "GOTOOLCHAIN=local", "GOMAXPROCS=2"]
         settings += ["GOFLAGS=-buildvcs=false", "CGO_ENABLED=0"]
+        # Go's telemetry cannot start without /proc, and its error would hide the student's.
+        settings += ["GO_TELEMETRY_CHILD=2"]
     if javac := shutil.which("javac"):
         homes.append(Path(javac).resolve().parents[1])
         settings += [f"JAVA_HOME={homes[-1]}", f"LD_LIBRARY_PATH={homes[-1]}/lib"]

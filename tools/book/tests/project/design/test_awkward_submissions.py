@@ -39,6 +39,7 @@ CMAKE = {
     "tests/check.c": "#include <a_test_library.h>\n",
     "cmake-build-debug/CMakeCache.txt": "",
 }
+OLD_MAKEFILE = {"Makefile": "raft: moved.c\n"}
 
 
 def starting_with(line):
@@ -69,6 +70,7 @@ LAYOUTS = {
     "activated": {"anna": WITH_LIBRARY | {"run.sh": ". env/bin/activate\npython node.py\n"}},
     "outer environment": {"anna": ENVIRONMENT, "anna/src": starting_with("import graphs.node")},
     "cmake": {"anna": WRAPPED | CMAKE},
+    "cmake and old makefile": {"anna": WRAPPED | CMAKE | OLD_MAKEFILE},
     "ctest": {
         "anna": WRAPPED | {"main.c": C, "check.c": "int main() {}\n"},
         "anna/CMakeLists.txt": "project(kv C)\nadd_executable(kv main.c)\n"
@@ -105,6 +107,12 @@ WITHHELD = {
     "second version": (starter("python") | {"node (1).py": PYTHON["node.py"]}, "(1).py", "by hand"),
     "silent exit": ({"node.py": ""}, "exited with status 0", "by hand"),
     "silent build": ({"run.sh": "", "build.sh": "exit 3"}, "status 3", "by hand"),
+    "go mistake": (GO_WITH_OS, '"os" imported and not used', "by hand"),
+    "mistake and old makefile": (
+        CMAKE | OLD_MAKEFILE | {"src/main.c": "int main() { return typo; }"},
+        "typo",
+        "by hand",
+    ),
     "dropped": (
         inside("build", PYTHON) | {"run.sh": "python3 build/node.py"},
         "build/node.py",
