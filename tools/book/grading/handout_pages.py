@@ -19,6 +19,10 @@ from weave.trees.history import History
 
 EXTRA_PAGES = ("docs/glossary", "docs/go-for-cpp", "docs/errata", "docs/laptops")
 INTRODUCTION = "docs/what-raft-is-for"
+LABELS = {  # for withheld code, by the kind of exercise
+    "hunt": "Your copy contains a bug for you to find",
+    "kill": "Left out while you write your own test",
+}
 
 
 def main_pages(course: Course) -> list[str]:
@@ -34,10 +38,9 @@ def task(exercise: Exercise) -> Task:
     """Returns the code to withhold: a Fill's functions, a Hunt's files or a Kill's tests."""
     index = workspace.symbols(exercise.stage)
     tests = [file for file in workspace.tree(exercise.stage) if file.endswith("_test.cpp")]
-    label = "Left out while you write your own test" if exercise.mutants else "Yours to write"
     return Task(
         exercise.title,
-        "Your copy contains a bug for you to find" if exercise.bugs else label,
+        LABELS.get(exercise.kind, "Yours to write"),
         f"chapters/{exercise.chapter}",
         f"exercise-{exercise.path.name}",
         functions=tuple(index.find(hole.symbol).qualified for hole in exercise.holes),

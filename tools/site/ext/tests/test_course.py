@@ -24,6 +24,13 @@ def test_no_exercise_is_answered_by_the_code_on_its_page():
             assert not [a for a in handout.answers(exercise) if a in code], exercise.id
 
 
+def test_only_a_kill_exercise_asks_the_student_for_a_test():
+    fill = model.find("majorities/the-middle-of-the-row")
+    assert fill.mutants  # they test the exercise's own tests
+    assert handout_pages.task(fill).label == "Yours to write"
+    assert "your own test" in handout_pages.task(model.find("majorities/four-wrong-quorums")).label
+
+
 def test_the_tutorial_in_a_handout_refers_to_no_editor_or_solution():
     source = [(ROOT / "docs/evening/store.rst").read_text(encoding="utf-8")]
     course.adapt_source(None, "docs/evening/store", source)
