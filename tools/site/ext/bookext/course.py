@@ -32,7 +32,7 @@ FRONT = """:hide-toc:
 
 Chapters of *Raft, Step by Step*, and exercises.
 The code that an exercise asks for is left out.
-The text also mentions pages that are only in the complete book; your tasks do not need them.
+The text also mentions pages that are only in the complete book.
 
 .. toctree::
    :maxdepth: 1
