@@ -98,12 +98,23 @@ function reworded(text) {
   if (order)
     return [
       _("{code} should be true; actual values: {was}", {
-        code: order[1].replace(/[()]/g, ""),
+        code: withoutOuterParentheses(order[1]),
         was: order[2],
       }),
       ...words(text.slice(order[0].length)),
     ];
   return words(text);
+}
+
+/** GoogleTest prints a comparison as "(left) < (right)"; an operand may contain that pattern too. */
+function withoutOuterParentheses(comparison) {
+  const code = comparison.replace(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)'/g, (text) =>
+    "_".repeat(text.length),
+  );
+  let depth = 0;
+  const end = code.split("").findIndex((one) => (depth += { "(": 1, ")": -1 }[one] ?? 0) === 0);
+  const [, operator, right] = /^\) (\S+) \((.*)\)$/.exec(comparison.slice(end)) ?? [];
+  return operator ? `${comparison.slice(1, end)} ${operator} ${right}` : comparison;
 }
 
 function unequal(code, seen, wanted) {

@@ -97,6 +97,21 @@ for (const [what, output, lines] of [
     "a.cpp:3\nExpected: (a) < (b), actual: 3 vs 2",
     ["a.cpp:3", "a < b should be true; actual values: 3 vs 2"],
   ],
+  [
+    "a comparison of calls",
+    "a.cpp:3\nExpected: (firstWords(2)) != (log.term(f(1))), actual: 1 vs 1",
+    ["a.cpp:3", "firstWords(2) != log.term(f(1)) should be true; actual values: 1 vs 1"],
+  ],
+  [
+    "a comparison whose operand contains a comparison",
+    "a.cpp:3\nExpected: ((a) < (b)) != ((c) + 1), actual: 1 vs 1",
+    ["a.cpp:3", "(a) < (b) != (c) + 1 should be true; actual values: 1 vs 1"],
+  ],
+  [
+    "a comparison with a parenthesis in a literal",
+    `a.cpp:3\nExpected: (text.find("1)")) < (text.find('(')), actual: 3 vs 2`,
+    ["a.cpp:3", `text.find("1)") < text.find('(') should be true; actual values: 3 vs 2`],
+  ],
   ["the test's own words", "a.cpp:3\nFailed\nnobody answered", ["a.cpp:3", "nobody answered"]],
   [
     "bytes of an object and the empty error code",
