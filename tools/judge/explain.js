@@ -106,7 +106,7 @@ function reworded(text) {
   return words(text);
 }
 
-/** GoogleTest prints a comparison as "(left) < (right)"; an operand may contain that pattern too. */
+/** GoogleTest prints a comparison as "(left) < (right)". An operand may contain parentheses. */
 function withoutOuterParentheses(comparison) {
   const code = comparison.replace(/"(?:[^"\\]|\\.)*"|'(?:[^'\\]|\\.)'/g, (text) =>
     "_".repeat(text.length),
