@@ -21,7 +21,7 @@ app = typer.Typer(
     cls=RegistrationOrder,
     add_completion=False,
     pretty_exceptions_enable=False,
-    rich_markup_mode=None,
+    rich_markup_mode="rich",  # with None, newer versions of Typer omit the sections
     context_settings=CONTEXT,
     help='Read, build and test the book "Raft, Step by Step". Each command first installs the '
     "packages that it needs. Start with ./book read.",

@@ -49,8 +49,8 @@ def start(
 ) -> None:
     """Run a real Kubernetes control plane on three raftetcd members.
 
-    Without a command, start the cluster on 127.0.0.1 and run until Ctrl-C. If the programs of
-    Kubernetes are not on the PATH, micromamba downloads them from conda-forge.
+    Without a command, start the cluster on 127.0.0.1 and run until Ctrl-C.
+    If the programs of Kubernetes are not on the PATH, micromamba downloads them from conda-forge.
     """
     from book.lab.kubernetes import command
     from book.lab.kubernetes.directory import Directory

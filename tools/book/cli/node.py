@@ -342,8 +342,8 @@ def traces(
 ) -> None:
     """Validate traces of the Raft core against etcd's TLA+ specification. Needs Go.
 
-    The exit code is 0 if all traces are accepted, 1 if one is rejected, and 3 if TLC crashed or
-    timed out.
+    The exit code is 0 if all traces are accepted, 1 if one is rejected, and 3 if
+    TLC crashed or timed out.
     """
     from book.lab.simulation import runs
     from book.lab.traces import command as validation

@@ -10,6 +10,7 @@ from typing import Any
 
 import pytest
 import typer
+from rich.text import Text
 
 from book.cli import UsageError, app
 from book.common.paths import ROOT
@@ -108,6 +109,13 @@ def test_every_command_and_option_has_help() -> None:
     texts = dict(help_texts(BOOK, "./book"))
     assert "./book own mark --seeds" in texts
     assert [name for name, text in texts.items() if not text.strip()] == []
+
+
+def test_help_has_sections_and_no_text_is_mistaken_for_markup() -> None:
+    assert app.rich_markup_mode == "rich"  # Debian 12's Typer shows the sections in any mode
+    assert "For teachers" in book("--help").stdout
+    texts = help_texts(BOOK, "./book")
+    assert [name for name, text in texts if Text.from_markup(text).plain != text] == []
 
 
 def test_help_avoids_dialect_words() -> None:
