@@ -1,10 +1,14 @@
-"""Lets the Python processes that tests start import the same packages as the tests."""
+"""Prepares the environment of the programs that tests start: Python imports the same packages as
+the tests, and git ignores the repository of a hook or a rebase that runs pytest."""
 
 import os
 
 import pytest
 
+from book.common import process
+
 
 def pytest_configure(config: pytest.Config) -> None:
     paths = [*map(str, config.getini("pythonpath")), os.environ.get("PYTHONPATH", "")]
     os.environ["PYTHONPATH"] = os.pathsep.join(filter(None, paths))
+    process.drop_git_repository(os.environ)

@@ -36,6 +36,7 @@ def main() -> None:
     for stream in (sys.stdout, sys.stderr):
         terminal.speak(stream)
     process.heed_signals()
+    process.drop_git_repository(os.environ)  # also for children that process.run does not start
     try:
         Path.cwd()
     except FileNotFoundError:

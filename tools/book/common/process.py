@@ -11,7 +11,7 @@ import subprocess
 import tempfile
 import threading
 import time
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, MutableMapping, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from pathlib import Path
@@ -90,10 +90,28 @@ class Done:
         return "\n".join(self.output.rstrip().splitlines()[-lines:])
 
 
+# Git exports these to hooks, aliases and `rebase --exec`. They override the working directory, so a
+# child's `git init` or `git checkout` would change the user's repository. The variables for
+# proxies, certificates and configuration are not listed, because downloads need them.
+GIT_REPOSITORY_VARIABLES = """
+    GIT_DIR GIT_COMMON_DIR GIT_WORK_TREE GIT_IMPLICIT_WORK_TREE GIT_INDEX_FILE GIT_NAMESPACE
+    GIT_OBJECT_DIRECTORY GIT_ALTERNATE_OBJECT_DIRECTORIES GIT_QUARANTINE_PATH GIT_SHALLOW_FILE
+    GIT_GRAFT_FILE GIT_REPLACE_REF_BASE GIT_PREFIX GIT_INTERNAL_SUPER_PREFIX GIT_ATTR_SOURCE
+    GIT_DEFAULT_HASH
+""".split()
+
+
+def drop_git_repository(env: MutableMapping[str, str]) -> None:
+    """Removes the variables that would make git use another repository than its directory's."""
+    for name in GIT_REPOSITORY_VARIABLES:
+        env.pop(name, None)
+
+
 def environment(extra: Mapping[str, str] | None = None) -> dict[str, str]:
     """Ours, with messages in English: they are read by machines and quoted to readers."""
     env = dict(os.environ, LC_ALL="C.UTF-8", LANG="C.UTF-8")
     env.pop("MAKEFLAGS", None)
+    drop_git_repository(env)
     return env | dict(extra or {})
 
 
@@ -103,6 +121,7 @@ def run(
     cwd: Path | str | None = None,
     env: Mapping[str, str] | None = None,
     timeout: float | None = None,
+    output_restarts_timeout: bool = False,
     on_line: Callable[[str], None] | None = None,
     errors_too: bool = True,
     patient: Callable[[], None] | None = None,
@@ -110,7 +129,7 @@ def run(
     """Runs a program to its end; stdout and stderr in one text. A missing program is code 127. With
     `patient` it is never killed: when the command is to end, that is called once, the program is
     asked to end, and waited for."""
-    started = time.monotonic()
+    started = timer = time.monotonic()
     try:
         with spawn_lock, _unbroken():
             child = subprocess.Popen(
@@ -136,7 +155,7 @@ def run(
         with selectors.DefaultSelector() as selector:
             selector.register(child.stdout, selectors.EVENT_READ)
             while True:
-                left = None if timeout is None else started + timeout - time.monotonic()
+                left = None if timeout is None else timer + timeout - time.monotonic()
                 if left is not None and left <= 0:
                     timed_out = True
                     break
@@ -145,6 +164,8 @@ def run(
                 data = os.read(child.stdout.fileno(), 65536)
                 if not data:
                     break
+                if output_restarts_timeout:
+                    timer = time.monotonic()
                 size += len(data)
                 if size <= LIMIT:
                     chunks.append(data)
@@ -153,7 +174,7 @@ def run(
                     for text in whole:
                         on_line(text.decode("utf-8", "replace"))
         if not timed_out:
-            left = None if timeout is None else max(0.1, started + timeout - time.monotonic())
+            left = None if timeout is None else max(0.1, timer + timeout - time.monotonic())
             try:
                 child.wait(left)
             except subprocess.TimeoutExpired:

@@ -11,11 +11,14 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import CACHE
 from book.common.refusal import Refusal
-from book.common.terminal import warn
+from book.common.terminal import Step, warn
 from weave.etcd.links import PINNED
 
-TIMEOUT_SECONDS = 120
+TIMEOUT_SECONDS = 60  # without any progress; a slow download may take longer
 MODE = "BOOK_ETCD_SOURCE"
+# The lines of git's output that do not explain a failure: progress, advice and traces.
+NOISE = re.compile(r"(remote: )?(\w+ (objects|deltas):|Total \d)|warning:|hint:|\d\d:\d\d:", re.I)
+CREDENTIALS = re.compile(r"(?<!\S)(?!'?/)(\S*?://)?\S*@|\?\w+=[^\s']*")  # a user or a query
 
 
 class Unavailable(Exception):
@@ -36,14 +39,18 @@ def for_site() -> dict[str, str]:
     return found if mode() != "off" and len(found) == len(PINNED) else {}
 
 
-def download_for_site() -> None:
+def download_for_site(step_kind: type[Step] = Step) -> None:
     """Downloads what `for_site` lacks. A failure is a warning, unless the source is required."""
-    if mode() == "off":
+    if mode() == "off" or for_site():
         return
     try:
-        pinned()
+        with step_kind("Downloading etcd's source"):
+            pinned()
     except Unavailable as reason:
-        remedy = f"set {_setting('etcd')} and {_setting('raft')} to mirrors or local clones"
+        names = sorted(map(_setting, PINNED))
+        form = "check that {} name" if all(map(os.environ.get, names)) else "set {} to"
+        remedy = form.format(" and ".join(names)) + " mirrors or complete local clones"
+        remedy += f", or set {MODE}=off to skip the download"
         if mode() == "required":
             raise Refusal(f"the pages need etcd's source, but {reason}", remedy) from None
         warn(f"links to etcd's source lead to GitHub, because {reason} — {remedy}")
@@ -84,16 +91,29 @@ def checkout(url: str, commit: str, directory: Path) -> Path:
         work.mkdir()
         for arguments in (
             ("init", "--quiet"),
-            ("fetch", "--quiet", "--depth=1", "--", url, commit),
+            # With --keep, git reports its progress whatever the number of objects.
+            ("fetch", "--progress", "--keep", "--depth=1", "--", url, commit),
             ("checkout", "--quiet", commit),
         ):
-            environment = {"GIT_TERMINAL_PROMPT": "0"}
             done = process.run(
-                ["git", *arguments], cwd=work, env=environment, timeout=TIMEOUT_SECONDS
+                ["git", "-c", f"core.hooksPath={os.devnull}", *arguments],
+                cwd=work,
+                env={"GIT_TERMINAL_PROMPT": "0"},
+                timeout=TIMEOUT_SECONDS,
+                output_restarts_timeout=True,
             )
             if not done.ok:
-                without_password = re.sub(r"//[^/]*@", "//", url)
-                raise Unavailable(f"git cannot fetch {commit[:7]} from {without_password}")
+                address, reason = (CREDENTIALS.sub(r"\1", text) for text in (url, _reason(done)))
+                raise Unavailable(f"git cannot fetch {commit[:7]} from {address} ({reason})")
         if not directory.is_dir():  # another clone may have finished first
             work.rename(directory)
     return directory
+
+
+def _reason(done: process.Done) -> str:
+    """Returns the first line with which git explains its failure."""
+    if done.timed_out:
+        return f"timed out after {TIMEOUT_SECONDS} s without progress"
+    lines = (line.strip() for line in done.output.splitlines())
+    first = next((line for line in lines if line and not NOISE.match(line)), f"status {done.code}")
+    return first.removeprefix("fatal: ").removeprefix("error: ")

@@ -95,7 +95,7 @@ class LiveSite:
     def download_etcd_source(self) -> None:
         """Blocks until the download ends, and schedules a full build if the source has arrived."""
         try:
-            checkouts.download_for_site()
+            checkouts.download_for_site(terminal.Quiet)
         except Refusal as error:
             terminal.refuse(str(error))
         if checkouts.for_site():

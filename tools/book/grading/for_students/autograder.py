@@ -17,6 +17,11 @@ COURSE = "@COURSE@"
 place = Path(os.environ.get("RUNNER_TEMP") or tempfile.mkdtemp())
 book, submission, marks = place / "book", place / "handed-in", place / "marks"
 if not book.exists():
+    # These variables would direct the commands below to the student's repository.
+    local = subprocess.check_output(["git", "rev-parse", "--local-env-vars"], text=True)
+    for name in local.split():
+        if not name.startswith("GIT_CONFIG"):
+            os.environ.pop(name, None)
     subprocess.run(["git", "clone", "-q", "https://github.com/@BOOK@", book], check=True)
     subprocess.run(["git", "-C", book, "checkout", "-q", "@COMMIT@"], check=True)
 shutil.copytree(Path.cwd(), submission / "sheet", symlinks=True)

@@ -26,6 +26,12 @@ def test_a_program_that_closes_its_output_and_waits_is_ended():
     assert done.timed_out
 
 
+def test_output_can_restart_the_timeout():
+    script = "for i in 1 2 3 4 5 6; do sleep 0.5; echo $i; done; sleep 60"
+    done = process.run(["sh", "-c", script], timeout=2, output_restarts_timeout=True)
+    assert done.timed_out and done.output.split()[-1] == "6"
+
+
 def test_a_missing_program_is_no_exception():
     done = process.run(["no-such-program-anywhere"])
     assert done.code == 127 and "no-such-program" in done.output

@@ -4,8 +4,9 @@ The link opens a new issue that names the page and the commit of the build. If n
 configured, it leads to the errata page.
 """
 
-import subprocess
 from urllib.parse import urlencode
+
+from book.common import process
 
 ERRATA = "docs/errata"
 BODY = """Page: {page}
@@ -25,13 +26,8 @@ def link(repository, page, commit):
 
 def commit(root):
     """Returns the abbreviated HEAD commit, or "" without git or outside a repository."""
-    try:
-        done = subprocess.run(
-            ["git", "rev-parse", "--short=12", "HEAD"], cwd=root, capture_output=True, text=True
-        )
-    except OSError:
-        return ""
-    return done.stdout.strip() if done.returncode == 0 else ""
+    done = process.run(["git", "rev-parse", "--short=12", "HEAD"], cwd=root, errors_too=False)
+    return done.output.strip() if done.ok else ""
 
 
 def _note_commit(app):
