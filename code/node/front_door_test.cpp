@@ -2,12 +2,18 @@
 //
 // Nothing here sleeps. To know that a thread waits, the tests look for the note it has
 // left in a channel. A deadline is the one thing that takes real time.
+//
+// The book's page runs these tests under the explorer, so a test may start at most seven
+// threads.
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <memory>
 #include <tuple>
 #include <utility>
+#include <vector>
 
+#include "csp/observe.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
 #include "csp/wait_until.hpp"
@@ -68,33 +74,45 @@ class FrontDoor : public testing::Test, protected AtTheDoors {
 // ---- which door a message takes ----
 
 TEST_F(FrontDoor, ProposalsGoToPropcAndEverythingElseToRecvc) {
+  std::vector<MessageType> types;
   for (int number = 0; number < 24; ++number) {
     const auto type = static_cast<MessageType>(number);
-    if (raft::isLocalMsg(type)) continue;
+    if (!raft::isLocalMsg(type)) types.push_back(type);
+  }
+  const Answer answer = call([ctx = forever, types](Node& n) {
+    for (const MessageType type : types) {
+      if (const Error error = n.step(ctx, {.type = type})) return error;
+    }
+    return Error();
+  });
 
-    const Answer answer = step(forever, {.type = type});
+  for (const MessageType type : types) {
     waitUntil(
         [&] { return doors.propc.waitingSenders() + doors.recvc.waitingSenders() == 1; });
     const bool byPropc = csp::select(csp::recv(doors.propc, [] { return true; }),
                                      csp::recv(doors.recvc, [] { return false; }));
-
-    EXPECT_EQ(byPropc, type == MessageType::MsgProp) << raftpb::name(type);
-    EXPECT_EQ(answer.get(), Error());
+    EXPECT_EQ(byPropc, type == MessageType::MsgProp)
+        << raftpb::name(type) << " went to " << (byPropc ? "propc" : "recvc");
   }
+  EXPECT_EQ(answer.get(), Error());
 }
 
 // Whoever they claim to be from: anybody can write the number of a storage thread.
 TEST_F(FrontDoor, LocalMessagesFromTheNetworkAreIgnoredWithANilError) {
-  for (int number = 0; number < 24; ++number) {
-    const auto type = static_cast<MessageType>(number);
-    if (!raft::isLocalMsg(type)) continue;
-    for (const auto from :
-         {raft::NodeId{2}, raft::kLocalAppendThread, raft::kLocalApplyThread}) {
-      // Nobody receives on any door: it could not return if it had tried to hand over.
-      EXPECT_EQ(step(forever, {.type = type, .from = from}).get(), Error())
-          << raftpb::name(type);
+  // No thread receives on any channel, so a call that tried to send would never return.
+  const Answer answer = call([ctx = forever](Node& n) {
+    for (int number = 0; number < 24; ++number) {
+      const auto type = static_cast<MessageType>(number);
+      if (!raft::isLocalMsg(type)) continue;
+      for (const auto from :
+           {raft::NodeId{2}, raft::kLocalAppendThread, raft::kLocalApplyThread}) {
+        EXPECT_EQ(n.step(ctx, {.type = type, .from = from}), Error())
+            << raftpb::name(type);
+      }
     }
-  }
+    return Error();
+  });
+  std::ignore = answer.get();
 }
 
 TEST_F(FrontDoor, ACampaignIsAMsgHupToOneself) {
@@ -204,15 +222,27 @@ TEST_F(FrontDoor, AProposalIsReleasedByItsVerdict) {
 
 // INV-FRONT_DOOR-2
 TEST_F(FrontDoor, AnswersAProposerThatHasWalkedAwayWithoutWaiting) {
+  // The threads' names label the diagram of a failure.
   const auto [ctx, cancel] = csp::withCancel(csp::background());
-  const Answer verdict = propose(ctx);
+  const Answer verdict = call([ctx = ctx](Node& n) {
+    csp::nameThread("proposer");
+    return n.propose(ctx, "color=blue");
+  });
+  csp::nameThread("event loop");
   const Proposal taken = takeProposal();
+  csp::nameThread("client");
   cancel();
   EXPECT_EQ(verdict.get(), Errc::Canceled);  // gone: nobody will ever receive the verdict
 
-  const bool hasRoom = csp::select(csp::send(taken.result, Error(), [] { return true; }),
-                                   csp::otherwise([] { return false; }));
-  EXPECT_TRUE(hasRoom) << "the loop would wait for ever";
+  const auto hasSent = std::make_shared<csp::Atomic<bool>>(false);
+  const Answer loop([result = taken.result, hasSent] {
+    csp::nameThread("event loop");
+    result.send({});
+    hasSent->store(true);
+    return Error();
+  });
+  waitUntil([&] { return hasSent->load() || taken.result.waitingSenders() == 1; });
+  EXPECT_TRUE(hasSent->load()) << "the event loop blocks forever: the proposer has left";
 }
 
 // INV-FRONT_DOOR-2
@@ -272,17 +302,18 @@ TEST_F(FrontDoor, AnEndedContextIsEitherRefusedOrServedAndTheCallSaysWhich) {
   const auto [ctx, cancel] = csp::withCancel(csp::background());
   cancel();
   const auto late = csp::after(kLong);
-  for (int i = 0; i < 200; ++i) {
-    const auto over = csp::Channel<Error>::make(1);
-    const Answer answer = call([ctx = ctx, over](Node& n) {
-      const Error said = n.step(ctx, proposal("late"));
-      over.send(said);
-      return said;
-    });
-    csp::select(csp::recv(doors.propc, [&] { EXPECT_EQ(answer.get(), Error()); }),
+  constexpr int kCalls = 200;
+  const auto over = csp::Channel<Error>::make();
+  const Answer answer = call([ctx = ctx, over](Node& n) {
+    for (int i = 0; i < kCalls; ++i) over.send(n.step(ctx, proposal("late")));
+    return Error();
+  });
+  for (int i = 0; i < kCalls; ++i) {
+    csp::select(csp::recv(doors.propc, [&] { EXPECT_EQ(over.recv(), Error()); }),
                 csp::recv(over, [](Error said) { EXPECT_EQ(said, Errc::Canceled); }),
                 csp::recv(late, [] { FAIL() << "neither"; }));
   }
+  EXPECT_EQ(answer.get(), Error());
 }
 
 // ---- what nil means ----

@@ -81,13 +81,14 @@ TEST(RaftCommit, AnEntryIsCommittedWhenAMajorityHasWrittenIt) {
 TEST(RaftCommit, ALeaderDoesNotCountItsOwnCopyBeforeItIsWritten) {
   Cluster cluster(1);
   cluster.campaign(1);
-  EXPECT_EQ(committed(cluster, 1), 1u);
+  EXPECT_EQ(committed(cluster, 1), 1u)
+      << "a single node must commit its empty entry once the entry is on its disk";
 
   Message m{.type = MessageType::MsgProp, .to = 1, .from = 1};
   m.entries.push_back({.data = "a"});
   EXPECT_EQ(cluster[1].step(m), Error());
   EXPECT_EQ(cluster[1].raftLog().lastIndex(), 2u);
-  EXPECT_EQ(committed(cluster, 1), 1u);  // appended, and on no disk
+  EXPECT_EQ(committed(cluster, 1), 1u) << "entry 2 is on no disk, so it must not commit";
 
   cluster.settle();  // the application writes
   EXPECT_EQ(committed(cluster, 1), 2u);
@@ -97,7 +98,8 @@ TEST(RaftCommit, ALeaderDoesNotCountItsOwnCopyBeforeItIsWritten) {
 TEST(RaftCommit, ALeaderOpensItsTermWithAnEmptyEntry) {
   Cluster cluster({}, {{1, 1}, {1, 1}, {1, 1}});
   cluster.campaign(1);
-  EXPECT_THAT(terms(cluster[1]), ElementsAre(1, 1, 2));
+  ASSERT_THAT(terms(cluster[1]), ElementsAre(1, 1, 2))
+      << "without an entry of its own term, the leader cannot commit the earlier entries";
   EXPECT_TRUE(cluster[1].raftLog().allEntries().back().data.empty());
   // With it, everything below is committed, too. Nobody had to propose.
   for (NodeId id = 1; id <= 3; ++id) EXPECT_EQ(committed(cluster, id), 3u);
@@ -139,7 +141,9 @@ TEST_F(Figure8, AnOldEntryIsOnAMajorityAndNotCommitted) {
   EXPECT_THAT(terms(cluster[1]), ElementsAre(1, 2, 4));
   EXPECT_THAT(terms(cluster[2]), ElementsAre(1, 2));
   EXPECT_THAT(terms(cluster[3]), ElementsAre(1, 2));
-  EXPECT_EQ(committed(cluster, 1), 0u);
+  EXPECT_EQ(committed(cluster, 1), 0u)
+      << "the leader of term 4 committed an entry of an earlier term by counting its "
+         "replicas, although a later leader can still overwrite that entry";
 }
 
 // INV-COMMIT-1
@@ -190,7 +194,8 @@ TEST(RaftCommit, AnExtraMessageGoesOnlyToThoseWhomItTellsSomething) {
   cluster.campaign(1);
   EXPECT_EQ(cluster.propose(1, "a"), Error());
   const auto isAppend = [](const Message& m) { return m.type == MessageType::MsgApp; };
-  EXPECT_EQ(std::ranges::count_if(cluster.seen, isAppend), 8);
+  EXPECT_EQ(std::ranges::count_if(cluster.seen, isAppend), 8)
+      << "each follower needs four MsgApp: two entries, and the commit index of each";
 }
 
 // Nodes 1 and 2 commit the entry while node 3, whose window is full with it, can be sent
