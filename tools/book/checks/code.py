@@ -69,7 +69,7 @@ def _compiled(done: process.Done, where: Path, strict: bool, targets: tuple[str,
     """Builds a directory whose configuration ended with `done`; returns the error, or ""."""
     if not done.ok:
         return "CMake could not configure the tree:\n" + done.output
-    done = cmake.build(where, targets, keep_going=True)
+    done = cmake.build(where, targets, keep_going=True, has_deadline=False)
     if not done.ok:
         return "the build failed:\n" + cmake.complaints(done.output)
     warnings = cmake.warned(done.output) if strict else ""

@@ -210,9 +210,11 @@ def build(
     jobs: int = JOBS,
     anew: bool = False,
     debugged: bool = False,
+    has_deadline: bool = True,
 ) -> process.Done:
     """With `anew`, ccache is told what is compiled, and not asked. What is `debugged` names the
-    folder that it was compiled in, so other clones' objects are not taken."""
+    folder that it was compiled in, so other clones' objects are not taken. Builds that are long
+    even when they are healthy pass `has_deadline=False`."""
 
     def hear(text: str) -> None:
         if tell and (step := STEP.match(text)):
@@ -226,9 +228,10 @@ def build(
     env = cache_env() | ({"CCACHE_RECACHE": "1"} if anew else {})
     if debugged:
         del env["CCACHE_NOHASHDIR"]
+    timeout = PATIENCE if has_deadline else None
     with _alone(where):
         _share_again(where, env)
-        done = process.run(command, env=env, on_line=hear, timeout=PATIENCE)
+        done = process.run(command, env=env, on_line=hear, timeout=timeout)
     if not done.timed_out:
         return done
     why = (

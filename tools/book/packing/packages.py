@@ -35,9 +35,9 @@ def make(
     """Builds both packages. `site` holds the built book, and `options` are passed to CMake."""
     build_dir = build_directory(path)
     _configure(ROOT, build_dir, site, options)
-    _require_success(cmake.build(build_dir, tell=on_progress))
+    _require_success(cmake.build(build_dir, tell=on_progress, has_deadline=False))
     shutil.rmtree(path, ignore_errors=True)
-    _require_success(process.run(["cpack", "-B", path], cwd=build_dir, timeout=cmake.PATIENCE))
+    _require_success(process.run(["cpack", "-B", path], cwd=build_dir))
     shutil.rmtree(path / "_CPack_Packages")
     return Packages(next(path.glob("*.deb")), next(path.glob("*.tar.gz")))
 
@@ -46,7 +46,7 @@ def program(name: str, on_progress: cmake.Tell | None = None) -> Path:
     """Builds only one of the programs that `make` ships, in the same build directory."""
     build_dir = build_directory(BUILD_DIR)
     _configure(ROOT, build_dir, SITE)
-    _require_success(cmake.build(build_dir, [name], on_progress))
+    _require_success(cmake.build(build_dir, [name], on_progress, has_deadline=False))
     return build_dir / name
 
 
@@ -58,7 +58,7 @@ def released_program(commit: str, name: str, on_progress: cmake.Tell | None = No
     build_dir = tree.with_name("packages-build")
     # Those releases chose the unity build on CMake's command line.
     _configure(tree.with_name("source"), build_dir, SITE, cmake.AT_ONCE)
-    _require_success(cmake.build(build_dir, [name], on_progress))
+    _require_success(cmake.build(build_dir, [name], on_progress, has_deadline=False))
     return build_dir / name
 
 

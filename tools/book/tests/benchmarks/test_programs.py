@@ -23,7 +23,8 @@ def test_the_measured_program_is_configured_like_the_package_but_built_alone(mon
         commands.append(command)
         return process.Done(0, "", 0)
 
-    def build(where, targets=(), tell=None):
+    def build(where, targets=(), tell=None, has_deadline=True):
+        assert not has_deadline  # a slow machine needs more than cmake.PATIENCE
         commands.append((where, list(targets)))
         return process.Done(0 if targets else 1, "", 0)  # `make` stops before it packs
 
