@@ -1,8 +1,8 @@
 // Scripts for tests: our own below testdata/, and etcd's where there is a copy of them.
 //
 // etcd's scripts are no part of this book, and the tests that play them are skipped where
-// they are absent. RAFT_PEER_SCENARIOS names their folder; without it, a copy beside the
-// repository is looked for.
+// they are absent. RAFT_PEER_SCENARIOS names a checkout of etcd-io/raft, or a folder with
+// one subfolder for each language; without it, a copy beside the repository is used.
 //
 // With RAFT_REWRITE=1 in the environment our own are written anew instead of compared.
 #pragma once
@@ -33,7 +33,10 @@ inline std::filesystem::path ourScripts(const std::string& language) {
 inline std::filesystem::path peerScripts(const std::string& language) {
   const char* const named = std::getenv("RAFT_PEER_SCENARIOS");
   const auto beside = root() / "../shared/peers/etcd-raft";
-  return (named != nullptr ? std::filesystem::path(named) : beside) / language;
+  const auto folder = named != nullptr ? std::filesystem::path(named) : beside;
+  const bool isCheckout = std::filesystem::is_directory(folder / "testdata");
+  if (!isCheckout) return folder / language;
+  return language == "interaction" ? folder / "testdata" : folder / language / "testdata";
 }
 
 /// The scripts of a folder, by name; files that an editor left behind are none.
@@ -85,9 +88,8 @@ void playOurs(const std::string& language, const MakeHandler& makeHandler) {
 /// The reason for which a test of etcd's scripts is skipped; empty if they are there.
 inline std::string absence(const std::string& language) {
   if (std::filesystem::is_directory(peerScripts(language))) return "";
-  return "etcd's own " + language +
-         " scripts are not here, so nothing was compared with them; "
-         "RAFT_PEER_SCENARIOS=FOLDER says where they are";
+  return "etcd's test scripts are missing; ./book read downloads them for ./book test, "
+         "or set RAFT_PEER_SCENARIOS to a checkout of etcd-io/raft";
 }
 
 }  // namespace rafttest
