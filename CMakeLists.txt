@@ -4,6 +4,16 @@ project(raft_step_by_step LANGUAGES CXX)
 
 include(code/rooms.cmake)
 
+# Optimising each file separately takes hours for the later stages. Unless the user has chosen how
+# to compile, the build is therefore unoptimised, and compiles each module as one file. A tree of
+# your own is an exception, because two of your files may define the same local name.
+set(BOOK_QUICK OFF)
+if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES
+   AND NOT DEFINED CMAKE_UNITY_BUILD AND NOT CMAKE_CXX_FLAGS MATCHES "(^| )-O([^0]|$)"
+   AND NOT BOOK_SANITIZE AND NOT BOOK_FUZZ AND NOT EXISTS ${PROJECT_SOURCE_DIR}/code/yours.hpp)
+  set(BOOK_QUICK ON)
+endif()
+
 # Release builds are optimised across files, because the core is cut into many small ones.
 if(PROJECT_IS_TOP_LEVEL)
   set(CMAKE_INTERPROCEDURAL_OPTIMIZATION_RELEASE ON)
@@ -28,8 +38,16 @@ set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-if(NOT CMAKE_BUILD_TYPE)
+if(BOOK_QUICK)
+  set(CMAKE_UNITY_BUILD ON)
+  set(CMAKE_UNITY_BUILD_BATCH_SIZE 0)
+  message(STATUS "No build type was given: chose an unoptimised unity build, to save time")
+  message(STATUS "To debug, add -DCMAKE_BUILD_TYPE=Debug; to measure, -DCMAKE_BUILD_TYPE=Release")
+elseif(NOT CMAKE_BUILD_TYPE)
   set(CMAKE_BUILD_TYPE RelWithDebInfo)
+  if(PROJECT_IS_TOP_LEVEL AND NOT CMAKE_CONFIGURATION_TYPES)
+    message(STATUS "No build type was given: chose RelWithDebInfo")
+  endif()
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)

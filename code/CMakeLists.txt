@@ -19,6 +19,10 @@ if(EXISTS ${yours})
   target_compile_options(book_includes INTERFACE "SHELL:-include \"${yours}\"")
 endif()
 
+# The explorer defines its own `checkFailed` and links the rest of `base`, so a unity build must
+# keep this file in an object of its own.
+set_source_files_properties(base/check.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
+
 find_package(GTest)
 include(GoogleTest)
 #if STAGE >= MESSAGES
@@ -39,7 +43,8 @@ function(add_tests name)
     if(room IN_LIST pure_rooms)  # which takes two thirds of the time
       target_compile_options(${name} PRIVATE -fno-exceptions)
     endif()
-    gtest_discover_tests(${name} DISCOVERY_MODE PRE_TEST PROPERTIES TIMEOUT 120)
+    gtest_discover_tests(
+      ${name} DISCOVERY_MODE PRE_TEST DISCOVERY_TIMEOUT 60 PROPERTIES TIMEOUT 120)
   endif()
 endfunction()
 

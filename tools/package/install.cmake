@@ -88,6 +88,12 @@ if(NOT EXISTS ${BOOK_SITE}/index.html)
   message(STATUS "No book to install yet: ./book read --no-serve builds it")
 endif()
 
+install(CODE [[
+if("$<CONFIG>" MATCHES "^(Debug)?$")
+  message(WARNING "The installed programs and libraries are not optimised. For an optimised build, "
+                  "configure with -DCMAKE_BUILD_TYPE=Release -DBUILD_TESTING=OFF.")
+endif()]] ALL_COMPONENTS)
+
 set(CPACK_GENERATOR DEB TGZ)
 set(CPACK_VERBATIM_VARIABLES ON)
 set(CPACK_PACKAGE_NAME ${name})

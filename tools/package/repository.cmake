@@ -16,7 +16,12 @@ else()
 endif()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS chapters/story.toml code/raftdaemon/help.hpp)
 
-if(BOOK_WORKSHOP)
+# GCC uses a precompiled header only if it is the first -include. The precompiled headers therefore
+# contain nodiscard_error.hpp, and a build of an earlier stage, which needs stages.hpp, has none.
+set(BOOK_PRECOMPILE OFF)
+if(BOOK_WORKSHOP AND BOOK_QUICK AND NOT BOOK_STAGE AND NOT CMAKE_DISABLE_PRECOMPILE_HEADERS)
+  set(BOOK_PRECOMPILE ON)
+elseif(BOOK_WORKSHOP)
   add_compile_options("SHELL:-include \"${PROJECT_SOURCE_DIR}/tools/book/cpp/nodiscard_error.hpp\"")
 endif()
 
@@ -27,6 +32,12 @@ if(BOOK_WORKSHOP AND BOOK_SANITIZE STREQUAL "thread")
 set(ENV{TSAN_OPTIONS} "suppressions='@PROJECT_SOURCE_DIR@/tools/book/checks/tsan.txt' $ENV{TSAN_OPTIONS}")
 ]])
   set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES ${PROJECT_BINARY_DIR}/tsan.cmake)
+endif()
+
+# CTest runs etcd's own scripts from the checkout that ./book has downloaded, if there is one.
+if(BOOK_WORKSHOP)
+  set_property(DIRECTORY APPEND PROPERTY TEST_INCLUDE_FILES
+               ${CMAKE_CURRENT_LIST_DIR}/etcd_scripts.cmake)
 endif()
 
 if(BOOK_WORKSHOP AND BOOK_STAGE)

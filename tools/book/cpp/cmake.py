@@ -34,7 +34,7 @@ AT_ONCE = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
 FLAGS = {"Debug": "-O0", "RelWithDebInfo": "-O2 -DNDEBUG", "Release": "-O3 -DNDEBUG"}
 # CMake's own way starts three processes for each library, two of them slow to start.
 ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <TARGET> <OBJECTS>"
-SWITCHES = Path(__file__).with_name("switches.cmake")  # what the options BOOK_… do
+SWITCHES = headers.SWITCHES  # what the options BOOK_… do
 # They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
 QUICK = ("clang++-16", "clang++-19")
 LLD = "ld.lld-19"

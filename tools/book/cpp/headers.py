@@ -20,27 +20,17 @@ from weave.digests import digest
 from weave.locks import exclusive
 
 CACHE_DIR = BUILD / "headers"
-STANDARD = (
-    "algorithm",
-    "array",
-    "cstddef",
-    "cstdint",
-    "functional",
-    "iterator",
-    "limits",
-    "map",
-    "memory",
-    "optional",
-    "set",
-    "span",
-    "string",
-    "string_view",
-    "utility",
-    "variant",
-    "vector",
-)
-THREADS = ("atomic", "chrono", "condition_variable", "mutex", "thread")
-NETWORK = ("nlohmann/json.hpp", "httplib.h")
+SWITCHES = Path(__file__).with_name("switches.cmake")
+
+
+def _listed(name: str) -> tuple[str, ...]:
+    """Returns a list of switches.cmake. Plain CMake builds precompile the same headers."""
+    found = re.search(rf"^set\({name} (.*?)\)", SWITCHES.read_text(encoding="utf-8"), re.M | re.S)
+    assert found, f"{SWITCHES} sets no {name}"
+    return tuple(found[1].split())
+
+
+STANDARD, THREADS, NETWORK = map(_listed, ("standard_headers", "thread_headers", "network_headers"))
 TESTS = ("gtest/gtest.h", *STANDARD, *THREADS)
 # The headers that switches.cmake force-includes: for modules without exceptions, for modules with
 # threads and all programs, for modules with networking, and for the tests of each. gmock is

@@ -1,4 +1,4 @@
-# What the book's tools ask of a stage's build, and no reader does. code/CMakeLists.txt reads this
+# The options of the tools' builds and of the repository's build. code/CMakeLists.txt reads this
 # file first, and it changes the targets once the tree's own files have made them.
 #
 #   BOOK_WERROR     warnings are errors
@@ -6,15 +6,20 @@
 #   BOOK_TESTS      the files of tests to compile, as code/…; empty = all of them
 #   BOOK_EXERCISE   a test file to build as a target exercise_ROOM
 #   BOOK_HEADERS    a folder with headers to put before sources: see headers.py
+#   BOOK_PRECOMPILE CMake itself precompiles those headers: see tools/package/repository.cmake
 #   BOOK_PAGE       a file to build as the module `page`: what pages call in WebAssembly
 # These folders include the third-party headers for HTTP and JSON.
 set(network_rooms rafthttp raftnet server raftembed raftdaemon etcdserver kv programs)
+# The headers that are precompiled. headers.py reads these three lists too.
+set(standard_headers algorithm array cstddef cstdint functional iterator limits map memory optional
+    set span string string_view utility variant vector)
+set(thread_headers atomic chrono condition_variable mutex thread)
+set(network_headers nlohmann/json.hpp httplib.h)
 if(BOOK_TESTS AND NOT BOOK_TESTS MATCHES "/oracle/")
   set(CMAKE_DISABLE_FIND_PACKAGE_Protobuf ON)
 endif()
 
-# Where a room is compiled as one text, these are not in it: the explorer has a `checkFailed` of its
-# own, and takes the rest of `base` from its library.
+# Readers' trees of earlier releases do not exclude base/check.cpp from unity builds themselves.
 set_source_files_properties(base/check.cpp ${BOOK_ALONE} PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 
 # These tests drop the Error of a helper, which nodiscard_error.hpp turns into a warning. They were
@@ -28,7 +33,41 @@ set_source_files_properties(
 function(begin_with header target)
   if(BOOK_HEADERS AND TARGET ${target})
     target_compile_options(${target} PRIVATE -include ${BOOK_HEADERS}/${header}.hpp)
+  elseif(BOOK_PRECOMPILE AND TARGET ${target})
+    if(NOT TARGET precompiled_${header})
+      add_precompiled_header(${header})
+    endif()
+    target_precompile_headers(${target} REUSE_FROM precompiled_${header})
   endif()
+endfunction()
+
+# Defines the target precompiled_HEADER, which has the same flags as the targets that reuse it.
+function(add_precompiled_header header)
+  set(target precompiled_${header})
+  file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
+  add_library(${target} OBJECT EXCLUDE_FROM_ALL ${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp)
+  target_link_libraries(${target} PRIVATE book_includes)
+  set(included ${standard_headers})
+  if(NOT header STREQUAL "pure")
+    list(APPEND included ${thread_headers})
+  endif()
+  if(header MATCHES "tests$")
+    list(APPEND included gtest/gtest.h)
+    target_link_libraries(${target} PRIVATE GTest::gmock)
+  endif()
+  if(header MATCHES "^network")
+    list(APPEND included ${network_headers})
+  endif()
+  if(header STREQUAL "pure")
+    target_compile_options(${target} PRIVATE -fno-exceptions -fno-rtti)
+  elseif(header STREQUAL "pure_tests")
+    target_compile_options(${target} PRIVATE -fno-exceptions)
+  endif()
+  list(TRANSFORM included REPLACE ".+" "#include <\\0>\n")
+  string(JOIN "" text "#define CPPHTTPLIB_OPENSSL_SUPPORT\n" ${included})  # as in rafthttp
+  file(CONFIGURE OUTPUT ${target}.hpp CONTENT "${text}")
+  target_precompile_headers(${target} PRIVATE ${CMAKE_CURRENT_FUNCTION_LIST_DIR}/nodiscard_error.hpp
+                                              ${CMAKE_CURRENT_BINARY_DIR}/${target}.hpp)
 endfunction()
 
 function(begin_programs_with folder)
