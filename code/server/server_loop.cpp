@@ -71,9 +71,7 @@ LeadershipTransfer::Hooks Server::transferHooks() {
           [this](const csp::Context& ctx, raftpb::Message m) {
 #if STAGE >= JOIN_ETCD
             EtcdRules& rules = versionMonitor_.etcdRules();
-            if (state_.askEtcds && !m.entries.empty()) {
-              if (!rules.prepareFor(m) || !rules.holdBack(m, applied())) return Error();
-            }
+            if (state_.askEtcds && !rules.prepareFor(m)) return Error();
 #endif
             return node_->step(ctx, std::move(m));
           },

@@ -107,8 +107,8 @@ Error Server::moveLeader(const csp::Context& ctx, raft::NodeId transferee) {
 
 #endif
 #if STAGE >= JOIN_ETCD
-// The followers would hold back a change that depends on an undecided learner. A learner
-// that is listed as a voter would let the Cluster remove the last of Raft's voters.
+// A change that depends on an undecided learner could give the members different voters.
+// A learner that is listed as a voter would let the Cluster remove Raft's last voter.
 Error Server::checkUpdatedLearners(raftpb::ConfChangeType type, raft::NodeId id) const {
   if (dependsOnUndecided({type, id}, cluster_.undecidedLearners())) {
     return ChangeRejection::UndecidedLearner;

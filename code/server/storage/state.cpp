@@ -110,8 +110,8 @@ raftpb::ConfState State::applyConfChange(raftpb::ConfChangeV2 change,
 
 // An older etcd lists a learner as a voter after it has updated the learner's URLs,
 // although Raft keeps the learner. That etcd then rejects the learner's promotion, so a
-// member that listed a learner would end up with other voters. The default therefore
-// decides nothing: it only holds until the release is known.
+// member that listed a learner would end up with other voters. While the release is
+// unknown, the learner is therefore undecided, and this member proposes no promotion.
 void State::followLearnerUpdate(raft::NodeId id) {
   const bool isKnown = knowsEtcds();
   if (askEtcds(EtcdFix::LearnerUpdate).value_or(false)) cluster_.clearLearnerFlag(id);

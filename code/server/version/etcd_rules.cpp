@@ -21,6 +21,8 @@ bool dependsOnUndecided(const raftpb::ConfChangeSingle& change,
 // One known release suffices, because etcds that differ from each other diverge anyway.
 std::optional<bool> EtcdRules::ask(EtcdFix fix, std::optional<raft::Index> index) {
   const bool mayWait = fix != EtcdFix::LearnerUpdate;
+  // Only on the Ready thread is the cluster version the one at the entry's index.
+  if (!mayWait && clusterVersionHas(fix)) return false;
   if (mayWait && (hasUnknownPeer() || !etcds().empty())) askAllPeers();
   const auto precedesARemoval = [&] {
     const csp::MutexLock lock(lock_);
@@ -37,6 +39,7 @@ std::optional<bool> EtcdRules::ask(EtcdFix fix, std::optional<raft::Index> index
     return std::ranges::any_of(known, [fix](auto& etcd) { return !hasFix(etcd, fix); });
   }
   if (!isAnyUnknown) return std::nullopt;
+  if (clusterVersionHas(fix)) return false;
   config_.logger(raft::Level::Warning,
                  "no etcd has reported its release, so an entry is applied by the newest "
                  "rules; if the etcd is older than " +
@@ -92,49 +95,13 @@ bool EtcdRules::prepareFor(const raftpb::Message& m) {
   return dropsInARow_ == 0;
 }
 
-// The undecided learners are known only after the earlier changes have been applied, and
-// the leader has committed all of those.
-bool EtcdRules::holdBack(raftpb::Message& m, raft::Index applied) {
-  using enum raftpb::ConfChangeType;
-  const bool isAppend = m.type == raftpb::MessageType::MsgApp;
-  if (!isAppend && m.type != raftpb::MessageType::MsgProp) return true;
-  const auto mustWait = [&](const raftpb::Entry& entry) {
-    if (!raft::confchange::isReadable(entry)) return false;
-    const auto change = raft::confchange::changeIn(entry);
-    if (!change || (isAppend && entry.index <= applied)) return false;
-    const auto undecided = cluster_.undecidedLearners();
-    if (undecided.empty() ? areKnown() : !etcds().empty()) return false;
-    for (const auto& [type, id] : change->changes) {
-      if (type != ConfChangeAddNode && type != ConfChangeAddLearnerNode) continue;
-      if (isAppend && applied < std::min(entry.index - 1, m.commit)) return true;
-      if (dependsOnUndecided({type, id}, undecided)) {
-        warnOfHeldEntry(entry.index);
-        return true;
-      }
-    }
-    return false;
-  };
-  const auto first = std::ranges::find_if(m.entries, mustWait);
-  if (first == m.entries.end()) return true;
-  m.entries.erase(first, m.entries.end());
-  return isAppend;
-}
-
-void EtcdRules::warnOfHeldEntry(raft::Index index) {
-  if (const csp::MutexLock lock(lock_); std::exchange(heldBack_, index) == index) return;
-  config_.logger(raft::Level::Warning,
-                 "not accepting a membership change whose outcome depends on an unknown "
-                 "release of etcd; start an etcd of this cluster, or write its release "
-                 "into the file etcd-releases as the manual describes");
-}
-
 void EtcdRules::onReport(const MemberInfo& peer, const PeerVersion& version) {
   {
     const csp::MutexLock lock(lock_);
     programs_[peer.id] = version.program;
     releases_.set(peer.id, version);
   }
-  if (version.program == PeerProgram::Raftetcd && !areKnown()) copyReleasesOf(peer);
+  if (version.program == PeerProgram::Raftetcd && lacksRelease()) copyReleasesOf(peer);
 }
 
 // A member that joins replays the entries of etcds that may have been removed since.
@@ -179,6 +146,11 @@ bool EtcdRules::hasUnknownPeer() const {
     const bool hasStarted = !peer.clientUrls.empty() || (isWitness_ && !peer.isLearner);
     return hasStarted && !stored.contains(peer.id) && !isNoEtcd(peer.id);
   });
+}
+
+// No etcd of the cluster is older than the first release of the cluster version.
+bool EtcdRules::clusterVersionHas(EtcdFix fix) const {
+  return hasFix({cluster_.version()}, fix);
 }
 
 // A member keeps its ID when its directory is converted for the other program.

@@ -3,7 +3,8 @@
 // The decision uses an etcd's current release, else the last one that this member or a
 // peer has stored, else the newest rules. The Ready thread applies a learner's update and
 // must not wait, so the release is requested earlier, when the entry arrives. The sender
-// is an etcd or has done the same, so the release travels with the entry.
+// is an etcd or has done the same, so the release travels with the entry. No release is
+// needed for a fix that every etcd of the cluster version has.
 //
 // Tested by server/version/etcd_rules_test.cpp.
 #pragma once
@@ -43,7 +44,7 @@ class EtcdRules {
         isWitness_(isWitness) {}
 
   /// Returns whether a peer is an etcd without `fix`, or nothing if no peer is an etcd.
-  /// Unless areKnown(), it logs a warning and returns false. It first asks the peers,
+  /// If that is unknown, it logs a warning and returns false. It first asks the peers,
   /// except for EtcdFix::LearnerUpdate, which the Ready thread needs. If the entry's
   /// `index` is given, an etcd that a later entry has removed still counts.
   std::optional<bool> ask(EtcdFix fix, std::optional<raft::Index> index = {});
@@ -52,21 +53,23 @@ class EtcdRules {
   /// because the Cluster can be ahead of the application.
   void noteRemovals(const raftpb::Entries& committed);
 
-  /// Returns whether an etcd's release is known, or no peer can be an etcd.
-  bool areKnown() const { return !etcds().empty() || !hasUnknownPeer(); }
+  /// Returns whether the rule for a learner's update is known: from the cluster version,
+  /// from an etcd's release, or because no peer can be an etcd.
+  bool areKnown() const {
+    return clusterVersionHas(EtcdFix::LearnerUpdate) || !lacksRelease();
+  }
 
   /// Asks the sender of `m` for the releases if a membership change in `m` may depend on
   /// them. Returns false if `m` must be dropped, so that Raft sends it again. At most
   /// three such messages in a row are dropped.
   bool prepareFor(const raftpb::Message& m);
 
-  /// Cuts `m` before a membership change whose outcome may depend on an unknown release,
-  /// so that the default never decides who votes. The leader sends the rest again.
-  /// `applied` is this member's applied index. Returns false if `m` must be dropped.
-  bool holdBack(raftpb::Message& m, raft::Index applied);
+  /// Does nothing and returns true. It exists so that programs written for release 1.1.0
+  /// still compile.
+  bool holdBack(raftpb::Message&, raft::Index) { return true; }
 
-  /// Records a response to `/version`. Unless areKnown(), it also asks `peer` for the
-  /// releases that `peer` has stored.
+  /// Records a response to `/version`. If a peer may be an etcd and no release is known,
+  /// it also asks `peer` for the releases that `peer` has stored.
   void onReport(const MemberInfo& peer, const PeerVersion& version);
 
   EtcdReleases& releases() { return releases_; }  ///< Returns the stored releases.
@@ -76,10 +79,11 @@ class EtcdRules {
   std::vector<Release> etcds(std::optional<raft::Index> index = {}) const;
   std::vector<MemberInfo> peersToAsk() const;
   bool hasUnknownPeer() const;
+  bool lacksRelease() const { return etcds().empty() && hasUnknownPeer(); }
+  bool clusterVersionHas(EtcdFix fix) const;
   bool isNoEtcd(raft::NodeId id) const;
   std::optional<PeerVersion> askPeer(const MemberInfo& peer);
   void askAllPeers();
-  void warnOfHeldEntry(raft::Index index);
   bool copyReleasesOf(const MemberInfo& peer);
 
   const rafthttp::Config& config_;
@@ -91,8 +95,7 @@ class EtcdRules {
   std::map<raft::NodeId, PeerProgram> programs_ RAFT_GUARDED_BY(lock_);  // as reported
   std::map<raft::NodeId, raft::Index> removedAt_ RAFT_GUARDED_BY(lock_);
   int dropsInARow_ RAFT_GUARDED_BY(lock_) = 0;
-  std::optional<raft::Index> heldBack_ RAFT_GUARDED_BY(lock_);  // as last logged
-  csp::TimePoint pausedUntil_ RAFT_GUARDED_BY(lock_);           // see askAllPeers
+  csp::TimePoint pausedUntil_ RAFT_GUARDED_BY(lock_);  // see askAllPeers
 };
 
 }  // namespace server

@@ -145,20 +145,45 @@ TEST_F(BesideAnEtcd, ALearnerStaysUndecidedUntilTheReleaseIsKnown) {
   EXPECT_EQ(voters(), (Ids{1, 2, 3}));
 }
 
-TEST_F(BesideAnEtcd, APromotionIsNotAcceptedUntilTheReleaseIsKnown) {
+// Waiting for a release that no member can report would stop this member for good.
+TEST_F(BesideAnEtcd, ACommittedPromotionIsAppliedAlthoughTheReleaseIsUnknown) {
   start();
-  raftpb::Message both = appendOf(3, update());
-  both.entries.push_back(appendOf(3, promotion()).entries.front());
-  both.commit = last_;
-  ASSERT_TRUE(eventually([&] {
-    receive(both);
-    return hasLogged("not accepting a membership change") || server_->applied() == last_;
-  }));
-  EXPECT_EQ(server_->log().lastIndex(), last_ - 1);
-  storeAtPeer(21);
-  --last_;
-  commit(3, promotion());
-  EXPECT_EQ(voters(), (Ids{1, 2, 3}));
+  EXPECT_EQ(votersAfterUpdateAndPromotion(3), (Ids{1, 2, 3, 4}));
+  EXPECT_TRUE(hasWarned());
+}
+
+TEST_F(BesideAnEtcd, AWitnessAppliesAPromotionAlthoughTheReleaseIsUnknown) {
+  options_.limits.isEtcdMember = false;
+  options_.limits.makesSnapshots = false;
+  start();
+  EXPECT_EQ(votersAfterUpdateAndPromotion(3), (Ids{1, 2, 3, 4}));
+}
+
+// The first entry alone would make this member the only voter.
+TEST_F(BesideAnEtcd, ALateFounderAppendsAllFoundingEntriesTogether) {
+  disk_ = fs::MemoryDisk();
+  options_.others = {member(2), member(3)};
+  start();
+  raftpb::Message append{.type = MessageType::MsgApp, .from = 2, .term = 2, .commit = 3};
+  last_ = 0;
+  for (const NodeId id : {1U, 2U, 3U}) {
+    const raftpb::ConfChange founder{.nodeId = id, .context = toJson(member(id))};
+    append.entries.push_back(appendOf(2, founder).entries.front());
+  }
+  receive(append);
+  ASSERT_TRUE(eventually([&] { return server_->applied() > 0; }));
+  EXPECT_EQ(server_->log().lastIndex(), 3U);
+}
+
+TEST_F(BesideAnEtcd, ClusterVersion37DecidesALearnersUpdateWithoutARelease) {
+  prepare({1, 2, 3}, {4}, {{.version = rafthttp::Version{3, 7}}, mark(1), mark(3)});
+  start();
+  commit(3, update());
+  EXPECT_FALSE(hasWarned());
+  const auto [soon, cancel] = csp::withTimeout({}, std::chrono::milliseconds(100));
+  EXPECT_EQ(server_->changeMembers(soon, ConfChangeType::ConfChangeAddNode, member(4)),
+            base::Errc::DeadlineExceeded)
+      << "the promotion is proposed, and no leader commits it";
 }
 
 TEST_F(BesideAnEtcd, AnOrdinaryPromotionNeedsNoRelease) {
@@ -318,23 +343,13 @@ TEST_F(RulesOfANewMember, LetAWitnessAskOnlyTheLeaderAboutAVotersUpdate) {
   EXPECT_EQ(peer(2).requests(), 0);
 }
 
-// Only an etcd proposes an update without the learner flag, so one of the raftetcds must
-// have been that etcd.
-TEST_F(RulesOfANewMember, MakeAWitnessWaitForTheReleaseOfAConvertedEtcd) {
-  cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
-  cluster_.setUndecided(4, true);
-  EtcdRules witness(
-      options_.peer, cluster_, [this] { return peers_; }, true);
-  const auto acceptsPromotion = [&] {
-    raftpb::Message m = appendOf(3, promotion());
-    return witness.holdBack(m, m.index) && !m.entries.empty();
-  };
-  witness.onReport(member(3), {.program = PeerProgram::Raftetcd});
-  EXPECT_FALSE(acceptsPromotion());
-  witness.onReport(member(2), {.program = PeerProgram::Raftetcd});
-  EXPECT_FALSE(acceptsPromotion());
-  witness.releases().set(9, {.release = {{3, 5}, 21}});  // the manual's remedy
-  EXPECT_TRUE(acceptsPromotion());
+TEST_F(RulesOfANewMember, AreKnownAtClusterVersion37WhateverReleaseIsStored) {
+  cluster_.applyEntry({.version = rafthttp::Version{3, 6}});
+  EXPECT_FALSE(rules_.areKnown()) << "etcd 3.6 has the fix only since 3.6.12";
+  cluster_.applyEntry({.version = rafthttp::Version{3, 7}});
+  EXPECT_TRUE(rules_.areKnown());
+  rules_.releases().set(2, {.release = {{3, 5}, 21}});
+  EXPECT_EQ(rules_.ask(EtcdFix::LearnerUpdate), false);
 }
 
 TEST_F(RulesOfANewMember, ComeFromAPeerWhileTheEtcdIsDown) {
@@ -373,15 +388,12 @@ TEST_F(RulesOfANewMember, AdmitAnUpdateFromAnUnreachableSenderAtTheFourthAttempt
   }
 }
 
-TEST_F(RulesOfANewMember, DropAForwardedSecondLearnerBesideAnUndecidedOne) {
+TEST_F(RulesOfANewMember, HoldNothingBack) {
   cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
-  raftpb::Message m =
-      appendOf(3, {.type = ConfChangeType::ConfChangeAddLearnerNode, .nodeId = 5});
-  m.type = MessageType::MsgProp;
-  EXPECT_TRUE(rules_.holdBack(m, 0));
   cluster_.setUndecided(4, true);
-  peers_.clear();  // the etcd has left
-  EXPECT_FALSE(rules_.holdBack(m, 0));
+  raftpb::Message m = appendOf(3, promotion());
+  EXPECT_TRUE(rules_.holdBack(m, m.index));
+  EXPECT_EQ(m.entries.size(), 1U);
 }
 
 TEST_F(RulesOfANewMember, CountARemovedEtcdForEarlierEntries) {
