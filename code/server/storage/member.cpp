@@ -37,6 +37,7 @@ raft::Index committedChanges(const raftpb::Entries& entries) {
 raftpb::HardState completed(raftpb::HardState state, const raftpb::Entries& entries) {
   const raft::Term term = entries.empty() ? 0 : entries.back().term;
   if (term > state.term) state = {.term = term, .commit = state.commit};
+  if (state.commit == 0) return state;  // the founding changes may be incomplete
   state.commit = std::max(state.commit, committedChanges(entries));
   return state;
 }

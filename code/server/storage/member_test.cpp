@@ -140,7 +140,33 @@ TEST(PowerCut, LeavesAllButTheLastConfChangeCommitted) {
   EXPECT_GT(both, 0U);
 }
 
-// After the same torn write, the member applies the entries and takes snapshots. The
+// A founder that starts late gets the founding changes from the leader. If only the first
+// of them were committed, member 1 would be the only voter and would elect itself.
+TEST(PowerCut, DuringTheFirstAppendCommitsAllFoundersOrNone) {
+  std::size_t torn = 0;
+  for (std::size_t address = 0; address < 512; address += 16) {
+    MemoryDisk disk;
+    Notes notes;
+    Member member = *Member::open(disk, 1, notes, kSmall);
+    ASSERT_FALSE(member.write({.hardState = raftpb::HardState{.term = 2}}));
+    disk.afterEachChange([&] {
+      disk.powerCuts([&](MemoryDisk& after) {
+        Notes again;
+        const Member found = *Member::open(after, 1, again, kSmall);
+        const auto log = found.config().storage;
+        const Index commit = log->initialState().hardState.commit;
+        EXPECT_TRUE(commit == 0 || commit == 3) << "the commit index is " << commit;
+        if (log->lastIndex() == 2) ++torn;
+      });
+    });
+    ASSERT_FALSE(member.write(
+        {.hardState = raftpb::HardState{.term = 2, .commit = 3},
+         .entries = {adding(1, address), adding(2, address), adding(3, address)}}));
+  }
+  EXPECT_GT(torn, 0U);
+}
+
+// After a torn write of later changes, the member applies them and takes snapshots. The
 // snapshots are valid only if the commit index on disk covers them.
 TEST(PowerCut, KeepsSnapshotsTakenAfterATornWrite) {
   constexpr Limits kEachEntry = {.snapshotCount = 1, .segmentSize = 512};
