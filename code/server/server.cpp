@@ -206,6 +206,9 @@ std::optional<Server::StateHash> Server::stateHash() const {
 
 void Server::tick() {
   const auto isTime = [this] {
+#if STAGE >= API
+    if (csp::Clock::now() >= diskDeadline_.load()) driver_->suspendFastReads();
+#endif
     node_->tick();
 #if STAGE >= LEASE
     if (lead() == raft::kNone) campaignIfAlone();

@@ -263,6 +263,7 @@ class Server final : public rafthttp::Raft {
   void proposeOwnEntry(std::string data);
 #if STAGE >= API
   bool arrivesSoon(const csp::Context& ctx, const csp::Channel<csp::Unit>& signal);
+  void startDiskWork();
 #endif
 #if STAGE >= LEASE
   void campaignIfAlone();
@@ -292,6 +293,10 @@ class Server final : public rafthttp::Raft {
   std::unique_ptr<Driver> driver_;
 #if STAGE >= SEAT
   std::optional<StateFiles> states_;  // for state files that are streamed
+#endif
+#if STAGE >= API
+  // If the Ready thread is still busy at this time, the ticker suspends the fast reads.
+  csp::Atomic<csp::TimePoint> diskDeadline_ = csp::TimePoint::max();
 #endif
 #if STAGE >= LEASE
   csp::Atomic<bool> isLearner_ = false;

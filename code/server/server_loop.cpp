@@ -120,6 +120,9 @@ void Server::run() {
     isRunning = false;
   };
   const auto process = [&](const raft::ReadyPtr& rd) {
+#if STAGE >= API
+    startDiskWork();
+#endif
     recordRole(*rd);
     if (const Error error = passToDriver(*driver_, rd)) return endOn(error);
     node_->advance();
@@ -134,9 +137,18 @@ void Server::run() {
     readRetry_ = {};
     driver_->retryReads();
   };
+  const auto maintain = [&] {
+#if STAGE >= API
+    startDiskWork();
+#endif
+    endOn(driver_->maintain());
+  };
   const auto handleEvent = [&](const auto& onReady) {
+#if STAGE >= API
+    diskDeadline_ = csp::TimePoint::max();
+#endif
     select(recv(node_->ready(), onReady), recv(readers_, read), recv(readRetry_, retry),
-           recv(driverWork_, [&] { endOn(driver_->maintain()); }),
+           recv(driverWork_, maintain),
            recv(lost_, [&](const std::string& evidence) { endOn(recordLoss(evidence)); }),
            recv(leave, [&] { endOn(rafthttp::Errc::MemberRemoved); }),
            recv(until_.context.done(), [&] { isRunning = false; }));
@@ -157,8 +169,16 @@ void Server::run() {
   driver_->stop();
 }
 
+#if STAGE >= API
+// The Ready thread calls this function before each step that may wait for the disk.
+void Server::startDiskWork() {
+  diskDeadline_ = csp::fromNow(options_.electionTimeout);
+}
+
+#endif
 #if STAGE >= JOIN_ETCD
 void Server::saveEtcdReleases() {
+  startDiskWork();
   versionMonitor_.etcdRules().releases().save(*disk_, options_.peer.logger);
 }
 
@@ -172,6 +192,9 @@ void Server::recordRole(const raft::Ready& rd) {
 }
 
 Error Server::recordLoss(const std::string& evidence) {
+#if STAGE >= API
+  startDiskWork();
+#endif
   const Error error = fs::replaceFile(*disk_, kLostEntriesFile, evidence + "\n");
   if (error) {
     options_.peer.logger(raft::Level::Warning,

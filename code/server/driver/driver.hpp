@@ -119,6 +119,10 @@ class Driver {
   /// ReadConfirmer is closed. If messages are lost, `reader` is never called.
   bool tryFastRead(Reads::Reader reader);
 
+  /// Closes the ReadConfirmer until the end of a Ready. Call it while the disk hangs, so
+  /// that the confirmer's heartbeats do not keep the peers from electing another leader.
+  void suspendFastReads() { confirmer_.close(); }
+
   /// Returns true if the ReadConfirmer has consumed `m`. Call it before admit().
   bool intercept(const raftpb::Message& m) { return confirmer_.take(m); }
 
