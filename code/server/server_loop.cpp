@@ -167,6 +167,14 @@ void Server::run() {
   while (isRunning) handleEvent(process);
 #endif
   driver_->stop();
+#if STAGE >= JOIN_ETCD
+  if (!until_.context.err()) return;  // an error has ended the loop
+  // A member that restarts without a quorum applies only what it knows to be committed.
+  if (const Error error = member_->syncCommitIndex()) {
+    options_.peer.logger(raft::Level::Warning,
+                         "cannot save the commit index: " + error.message());
+  }
+#endif
 }
 
 #if STAGE >= API

@@ -188,7 +188,10 @@ class Member {
 #endif
 #if STAGE >= JOIN_ETCD
 
-  /// Fsyncs the commit index of a persisted Ready that adds, promotes or removes a voter.
+  /// Fsyncs the commit index of the Readies that have been written.
+  Error syncCommitIndex() { return disk_.sync(); }
+
+  /// Fsyncs the commit index of a persisted Ready that commits any membership change.
   Error syncVoterChange(const raft::Ready& rd);
 #endif
 

@@ -41,20 +41,14 @@ Error Member::syncRemovalOfSecondVoter(const raft::Ready& rd) {
 }
 
 #if STAGE >= JOIN_ETCD
-// Without the commit index, a restart returns to the old voters. A majority of the new
-// voters might then be unable to elect the leader that would send the index again.
+// Without the commit index, a restart returns to the old voters and URLs. The members
+// might then be unable to elect the leader that would send the index again.
 Error Member::syncVoterChange(const raft::Ready& rd) {
   if (!rd.entries.empty()) return {};  // their fsync has covered the commit index
-  const auto affectsVoters = [](const raftpb::ConfChangeSingle& single) {
-    return single.type == raftpb::ConfChangeType::ConfChangeAddNode ||
-           single.type == raftpb::ConfChangeType::ConfChangeRemoveNode;
+  const auto isChange = [](const raftpb::Entry& entry) {
+    return entry.type != raftpb::EntryType::EntryNormal;
   };
-  for (const raftpb::Entry& entry : rd.committedEntries) {
-    const auto change = raft::confchange::changeIn(entry);
-    if (!change) continue;
-    if (std::ranges::any_of(change->changes, affectsVoters)) return disk_.sync();
-  }
-  return {};
+  return std::ranges::any_of(rd.committedEntries, isChange) ? syncCommitIndex() : Error();
 }
 
 #endif

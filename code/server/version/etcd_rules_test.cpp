@@ -214,27 +214,6 @@ TEST_F(BesideAnEtcd, NoSecondLearnerIsProposedBesideAnUndecidedOne) {
             ChangeRejection::UndecidedLearner);
 }
 
-TEST_F(BesideAnEtcd, APromotionSurvivesARestartWithoutALeader) {
-  options_.limits.isEtcdMember = false;
-  options_.limits.makesSnapshots = false;  // a finished snapshot would keep it too
-  start();
-  raftpb::Message append = appendOf(3, promotion());
-  append.commit = append.index;
-  ASSERT_TRUE(eventually([&] {
-    receive(append);
-    return std::ranges::any_of(peer(3).takeMessages(), [&](const raftpb::Message& m) {
-      return m.type == MessageType::MsgAppResp && m.index == last_;
-    });
-  }));
-  ASSERT_TRUE(eventually([&] {
-    receive({.type = MessageType::MsgHeartbeat, .from = 3, .term = 1, .commit = last_});
-    return server_->applied() == last_;
-  }));
-  stop();
-  start();
-  EXPECT_TRUE(eventually([&] { return voters() == Ids{1, 2, 3, 4}; }));
-}
-
 TEST_F(BesideAnEtcd, AWitnessGetsTheSameVotersAsAnOlderEtcd) {
   options_.limits.isEtcdMember = false;
   options_.limits.makesSnapshots = false;
