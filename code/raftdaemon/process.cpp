@@ -51,8 +51,12 @@ using server::Error;
 
 constexpr std::chrono::seconds kShutdownTimeout{5};  // for responses in flight
 
-// Blocks the signals in all threads but one, which waits for them. The first signal
-// requests a graceful shutdown, and a second signal exits at once.
+// Until the server starts, there is nothing to shut down, and the checks of a first start
+// can wait a minute for a peer that hangs.
+csp::Atomic<bool> hasServer = false;
+
+// Blocks the signals in all threads but one, which waits for them. Once `hasServer` is
+// set, the first signal requests a graceful shutdown. Any other signal exits at once.
 csp::RecvChannel<csp::Unit> onSignal() {
   installExhaustionHandlers();  // this is the first of many threads
   sigset_t signals;
@@ -64,6 +68,7 @@ csp::RecvChannel<csp::Unit> onSignal() {
   csp::Thread([signals, came] {
     int signal = 0;
     sigwait(&signals, &signal);
+    if (!hasServer) std::_Exit(0);
     came.send({});
     sigwait(&signals, &signal);
     std::_Exit(128 + signal);  // the status that a shell reports for a signal
@@ -193,6 +198,7 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
   options.peer.clusterId = identity.clusterId;
   if (flags.initialClusterState == "new") options.members = members;
   if (options.members.empty()) options.others = askForOthers(members, asking());
+  hasServer = true;
   auto started = server::Server::start(directory, std::move(options), application,
                                        std::move(diagnosis));
   if (!started) {

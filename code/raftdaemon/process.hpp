@@ -34,7 +34,7 @@ class Process {
   Process(int argc, char** argv, Flags defaults = {});
 
   /// Starts the member and returns its server, which the Process owns. `application` must
-  /// outlive the Process.
+  /// outlive the Process. Until the server starts, SIGTERM or SIGINT exits at once.
   server::Server& start(server::Application& application);
 
   /// Serves peers, and clients through `api`, until SIGTERM or SIGINT arrives. Exits with

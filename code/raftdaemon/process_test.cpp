@@ -154,6 +154,28 @@ TEST(MemberProcess, ASecondSignalExitsAtOnce) {
   expectLike(outcomeWithThreads(run), "exit 130: *");
 }
 
+// The peer holds the request that the first start is waiting for.
+TEST(MemberProcess, ASignalBeforeTheServerStartsExitsAtOnceAndWritesNoLog) {
+  const auto join = [] {
+    MemberProcess member(
+        "--initial-cluster-state existing --initial-cluster one=unix:one,two=unix:two");
+    const auto signalAndHang = [] {
+      static const int once = ::kill(::getpid(), SIGTERM);
+      std::ignore = csp::after(std::chrono::seconds(2)).recv();
+      return once == 0;
+    };
+    const auto peer = startPeer({.url = "unix:two",
+                                 .clusterId = 0x77,
+                                 .members = {memberAt(0x44, "one"), memberAt(2, "two")},
+                                 .isReady = signalAndHang});
+    member.start();
+    std::_Exit(1);
+  };
+  std::string files;
+  expectLike(outcomeWithThreads(join, &files), "exit 0: *");
+  EXPECT_EQ(files.find(".wal"), std::string::npos) << files;
+}
+
 TEST(MemberProcess, ARemovedMemberExitsPermanentlyWithoutDraining) {
   const auto run = [] {
     MemberProcess member;
