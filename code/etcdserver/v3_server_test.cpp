@@ -132,7 +132,7 @@ TEST(V3, FullDatabaseRaisesAnAlarmThatStaysUntilDisarmed) {
 
 // INV-API-2
 TEST(V3, ReadsAreAnsweredWhileTheLeadersDiskWrites) {
-  Etcds etcds(3);
+  Etcds etcds(3, {}, false, 1h);  // after an election timeout, the confirmer would close
   const NodeId lead = etcds.leader();
   etcds.put(lead, "a", "1");
   EXPECT_EQ(etcds.get(lead), "a=1 ");

@@ -95,6 +95,31 @@ TEST_F(ServerThreads, FastReadsNeedAQuorumAndEndWithTheServer) {
   EXPECT_FALSE(server_->intercept(read));
 }
 
+// The heartbeats of fast reads would keep the followers from electing another leader.
+TEST_F(ServerThreads, FastReadsEndWhileTheDiskHangsAndResumeAfterwards) {
+  options_.limits.readsAside = true;
+  options_.electionTimeout = 100ms;
+  options_.hasElectionTimer = false;
+  prepare({1, 2});
+  csp::Atomic<bool> hangs = false;
+  disk_.afterEachChange([&] {
+    while (hangs) std::ignore = csp::after(1ms).recv();
+  });
+  start();
+  electWithTheVoteOf(2);
+  acknowledge(2, 20);
+  const auto isOpen = [&] {
+    return server_->intercept({.type = MessageType::MsgReadIndex, .from = 2});
+  };
+  EXPECT_TRUE(eventually(isOpen));
+  hangs = true;
+  EXPECT_FALSE(server_->propose({}, "tea"));
+  EXPECT_TRUE(eventually([&] { return !isOpen(); }));
+  hangs = false;
+  EXPECT_TRUE(eventually(isOpen));
+  stop();
+}
+
 TEST_F(ServerThreads, TransferHoldsBackProposalsButNoOtherMessages) {
   prepare({1, 2});
   start();
