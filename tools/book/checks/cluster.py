@@ -99,7 +99,7 @@ def release_update_check(_: Context) -> Outcome:
     """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
     problems = []
     programs = {"raftkv": KvConnection, "raftetcd": etcds.EtcdConnection}
-    runs = list(product((older.SECOND, older.THIRD, older.FOURTH), programs.items()))
+    runs = list(product((older.SECOND, older.THIRD, older.FOURTH, older.FIFTH), programs.items()))
     for commit, (name, opener) in runs:
         old = older.unoptimised_program(commit, name)
         if not old:

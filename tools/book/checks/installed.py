@@ -20,7 +20,8 @@ from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
 BUILD_DIR = BUILD / "test" / "shipped"  # the three checks share one optimised build
-RELEASES = (older.SECOND, older.THIRD, older.FOURTH)  # the releases that installed headers
+# The releases that installed headers.
+RELEASES = (older.SECOND, older.THIRD, older.FOURTH, older.FIFTH)
 
 
 def check(_: Context) -> Outcome:

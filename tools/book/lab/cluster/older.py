@@ -15,6 +15,7 @@ FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # the first release; no form
 SECOND = "a0ba98ca1623dae51739f6ae6897fee302007338"  # the first release with raftetcd
 THIRD = "c7098299bf95fc8ee8f6be661d74e7b6ada20657"  # the first release with users
 FOURTH = "25c5b3bd562003753681d1e69ca2098e5852f091"  # the last release with version 1.0.0
+FIFTH = "c5a26887acdb31e339128b10fa64cb55ad20017d"  # version 1.1.0
 
 
 def program(commit: str = FIRST) -> Path | None:

@@ -160,7 +160,7 @@ class _Cluster:
     @contextmanager
     def _concurrent_writes(self) -> Iterator[None]:
         """Runs writers during the block, and then verifies their keys on every member."""
-        writers = [_Writer(f"w{number}", self) for number in range(WRITERS)]
+        writers = [_Writer(f"key-w{number}", self) for number in range(WRITERS)]
         for writer in writers:
             writer.start()
         try:
@@ -182,9 +182,10 @@ class _Cluster:
                     raise Refusal(f"{member.name} has {value} for {key} instead of {last}")
 
     def roll_back(self) -> None:
-        """Every member is updated, then rolled back, and then updated again."""
-        programs = (self.new, self.old, self.new)
-        self._replace([(member, program) for program in programs for member in self.members])
+        """Every member is updated, rolled back and updated again, while clients write."""
+        for program in (self.new, self.old, self.new):
+            with self._concurrent_writes():
+                self._replace([(member, program) for member in self.members])
 
     def send_snapshots(self) -> None:
         """A member of each release catches up from a snapshot of the other release."""
