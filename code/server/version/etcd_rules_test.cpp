@@ -275,6 +275,38 @@ TEST_F(BesideAnEtcd, AChangeBesideAnUndecidedLearnerIsNotReplayed) {
   EXPECT_TRUE(state.needsSnapshot.load());
 }
 
+// Release 1.1.0 wrote these members: the voter 1 and the undecided learner 2.
+TEST_F(BesideAnEtcd, AnUndecidedLearnerOfRelease110WaitsForClusterVersion37) {
+  constexpr std::string_view kMembers =
+      R"({"CurrentVersion":2,"Root":{"Children":{"0":{"Children":{"members":{"Children")"
+      R"(:{"1":{"Children":{"attributes":{"Path":"/0/members/1/attributes","Value":"{\")"
+      R"(clientURLs\":[],\"name\":\"\"}"},"raftAttributes":{"Path":"/0/members/1/raftAt)"
+      R"(tributes","Value":"{\"peerURLs\":[\"unix:m1\"]}"}},"Path":"/0/members/1"},"2":)"
+      R"({"Children":{"attributes":{"Path":"/0/members/2/attributes","Value":"{\"client)"
+      R"(URLs\":[],\"name\":\"\"}"},"raftAttributes":{"Path":"/0/members/2/raftAttribut)"
+      R"(es","Value":"{\"isLearner\":true,\"peerURLs\":[\"unix:m2\"]}"}},"Path":"/0/mem)"
+      R"(bers/2"}},"Path":"/0/members"},"removed_members":{"Children":{},"Path":"/0/rem)"
+      R"(oved_members"},"version":{"Path":"/0/version","Value":"3.5.0"}},"Path":"/0"},")"
+      R"(1":{"Children":{},"Path":"/1"}},"Path":"/"},"downgradeTarget":"0.0.0","raftetc)"
+      R"(ds":[],"undecidedLearners":[2]})";
+  Cluster none;
+  const raftpb::Snapshot snapshot{State(none, lines_).saveWith(kMembers),
+                                  {{{1}, {2}}, kSnapshotIndex, 1}};
+  disk_ = fs::MemoryDisk();
+  ASSERT_FALSE(snap::DiskStorage::create(disk_, "member 1", 4096)
+                   ->save({.term = 1, .commit = kSnapshotIndex}, {}, snapshot));
+  retryReadsQuickly();
+  start();
+  awaitLeadership();
+  const MemberInfo learner = server_->members().back();
+  EXPECT_EQ(propose(ConfChangeType::ConfChangeAddNode, learner),
+            ChangeRejection::UndecidedLearner);
+  ASSERT_FALSE(server_->propose({}, versionEntry({3, 7}, 1)));
+  ASSERT_TRUE(
+      eventually([&] { return !propose(ConfChangeType::ConfChangeAddNode, learner); }));
+  EXPECT_EQ(voters(), (Ids{1, 2}));
+}
+
 class LearnerBesideAnEtcd : public BesideAnEtcd {
  protected:
   LearnerBesideAnEtcd() : BesideAnEtcd({2, 3, 4}, {1}) {}
