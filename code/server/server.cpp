@@ -206,12 +206,9 @@ std::optional<Server::StateHash> Server::stateHash() const {
 
 void Server::tick() {
   const auto isTime = [this] {
-#if STAGE >= API
-    if (csp::Clock::now() >= diskDeadline_.load()) driver_->suspendFastReads();
-#endif
     node_->tick();
-#if STAGE >= LEASE
-    if (lead() == raft::kNone) campaignIfAlone();
+#if STAGE >= API
+    afterTick();
 #endif
     return true;
   };
@@ -221,6 +218,15 @@ void Server::tick() {
   }
 }
 
+#if STAGE >= API
+void Server::afterTick() {
+  if (csp::Clock::now() >= diskDeadline_.load()) driver_->suspendFastReads();
+#if STAGE >= LEASE
+  if (lead() == raft::kNone) campaignIfAlone();
+#endif
+}
+
+#endif
 #if STAGE >= LEASE
 // The only voter has no competing candidates, so it need not wait for an election
 // timeout. A candidate does not campaign again, because its vote's fsync may outlast a

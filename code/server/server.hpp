@@ -249,6 +249,8 @@ class Server final : public rafthttp::Raft {
   void begin();
   Error submitRead(const csp::Context& ctx, AddRead add);
   void run();
+  Error processReady(const raft::ReadyPtr& rd);
+  Error maintain();
   void recordRole(const raft::Ready& rd);
   Error recordLoss(const std::string& evidence);
   void runApplier();
@@ -263,7 +265,7 @@ class Server final : public rafthttp::Raft {
   void proposeOwnEntry(std::string data);
 #if STAGE >= API
   bool arrivesSoon(const csp::Context& ctx, const csp::Channel<csp::Unit>& signal);
-  void startDiskWork();
+  void afterTick();
 #endif
 #if STAGE >= LEASE
   void campaignIfAlone();
@@ -274,6 +276,7 @@ class Server final : public rafthttp::Raft {
 #if STAGE >= JOIN_ETCD
   Error checkUpdatedLearners(raftpb::ConfChangeType type, raft::NodeId id) const;
   void saveEtcdReleases();
+  void saveCommitIndex();
 #endif
 
   const Options options_;

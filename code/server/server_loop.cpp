@@ -39,6 +39,22 @@ Error passToDriver(Driver& driver, const raft::ReadyPtr& rd) {
 #endif
 }
 
+#if STAGE >= API
+// Sets a deadline for a step of the Ready thread that may wait for the disk.
+class ScopedDeadline {
+ public:
+  ScopedDeadline(csp::Atomic<csp::TimePoint>& deadline, csp::Duration timeout)
+      : deadline_(deadline) {
+    deadline_ = csp::fromNow(timeout);
+  }
+  ~ScopedDeadline() { deadline_ = csp::TimePoint::max(); }
+  ScopedDeadline(const ScopedDeadline&) = delete;
+
+ private:
+  csp::Atomic<csp::TimePoint>& deadline_;
+};
+
+#endif
 }  // namespace
 
 Driver::Hooks Server::driverHooks() {
@@ -120,11 +136,7 @@ void Server::run() {
     isRunning = false;
   };
   const auto process = [&](const raft::ReadyPtr& rd) {
-#if STAGE >= API
-    startDiskWork();
-#endif
-    recordRole(*rd);
-    if (const Error error = passToDriver(*driver_, rd)) return endOn(error);
+    if (const Error error = processReady(rd)) return endOn(error);
     node_->advance();
     if (member_->isRemoved() && !leave) leave = csp::after(kFarewell);
   };
@@ -137,18 +149,9 @@ void Server::run() {
     readRetry_ = {};
     driver_->retryReads();
   };
-  const auto maintain = [&] {
-#if STAGE >= API
-    startDiskWork();
-#endif
-    endOn(driver_->maintain());
-  };
   const auto handleEvent = [&](const auto& onReady) {
-#if STAGE >= API
-    diskDeadline_ = csp::TimePoint::max();
-#endif
     select(recv(node_->ready(), onReady), recv(readers_, read), recv(readRetry_, retry),
-           recv(driverWork_, maintain),
+           recv(driverWork_, [&] { endOn(maintain()); }),
            recv(lost_, [&](const std::string& evidence) { endOn(recordLoss(evidence)); }),
            recv(leave, [&] { endOn(rafthttp::Errc::MemberRemoved); }),
            recv(until_.context.done(), [&] { isRunning = false; }));
@@ -159,35 +162,46 @@ void Server::run() {
       saveEtcdReleases();  // before the entries that depend on them
       versionMonitor_.etcdRules().noteRemovals(rd->committedEntries);
       process(rd);
+      const ScopedDeadline deadline(diskDeadline_, options_.electionTimeout);
       if (isRunning) endOn(member_->syncVoterChange(*rd));
     });
     saveEtcdReleases();
   }
+  driver_->stop();
+  if (until_.context.err()) saveCommitIndex();  // but not after an error
 #else
   while (isRunning) handleEvent(process);
-#endif
   driver_->stop();
+#endif
+}
+
+Error Server::processReady(const raft::ReadyPtr& rd) {
+#if STAGE >= API
+  const ScopedDeadline deadline(diskDeadline_, options_.electionTimeout);
+#endif
+  recordRole(*rd);
+  return passToDriver(*driver_, rd);
+}
+
+Error Server::maintain() {
+#if STAGE >= API
+  const ScopedDeadline deadline(diskDeadline_, options_.electionTimeout);
+#endif
+  return driver_->maintain();
+}
+
 #if STAGE >= JOIN_ETCD
-  if (!until_.context.err()) return;  // an error has ended the loop
-  // A member that restarts without a quorum applies only what it knows to be committed.
+void Server::saveEtcdReleases() {
+  const ScopedDeadline deadline(diskDeadline_, options_.electionTimeout);
+  versionMonitor_.etcdRules().releases().save(*disk_, options_.peer.logger);
+}
+
+// A member that restarts without a quorum applies only what it knows to be committed.
+void Server::saveCommitIndex() {
   if (const Error error = member_->syncCommitIndex()) {
     options_.peer.logger(raft::Level::Warning,
                          "cannot save the commit index: " + error.message());
   }
-#endif
-}
-
-#if STAGE >= API
-// The Ready thread calls this function before each step that may wait for the disk.
-void Server::startDiskWork() {
-  diskDeadline_ = csp::fromNow(options_.electionTimeout);
-}
-
-#endif
-#if STAGE >= JOIN_ETCD
-void Server::saveEtcdReleases() {
-  startDiskWork();
-  versionMonitor_.etcdRules().releases().save(*disk_, options_.peer.logger);
 }
 
 #endif
@@ -201,7 +215,7 @@ void Server::recordRole(const raft::Ready& rd) {
 
 Error Server::recordLoss(const std::string& evidence) {
 #if STAGE >= API
-  startDiskWork();
+  const ScopedDeadline deadline(diskDeadline_, options_.electionTimeout);
 #endif
   const Error error = fs::replaceFile(*disk_, kLostEntriesFile, evidence + "\n");
   if (error) {
