@@ -19,7 +19,7 @@ jobs:
         with: { fetch-depth: 0 } # the check `update` builds an earlier commit
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
-        with: { go-version: stable, cache: false }
+        with: { go-version: "1.26", cache: false }
       - uses: mamba-org/setup-micromamba@v2 # the check `kubernetes` downloads its programs with it
         with: { init-shell: none }
       - run: ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }} | tee all.log

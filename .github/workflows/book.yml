@@ -19,7 +19,7 @@ jobs:
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
-        with: { go-version: stable, cache: false }
+        with: { go-version: "1.26", cache: false }
       - uses: actions/cache@v5
         with:
           path: |
