@@ -30,7 +30,7 @@ jobs:
           restore-keys: compiled-
       - run: .ci/run
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
-      - run: ./book test --only etcd-names
+      - run: ./book test --only core --only etcd-names # core now runs etcd's own test scripts
       - run: ./book read --no-serve --language zh
       - run: ./book pdf
       - run: ./book epub

@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 from book.checks import pages, player
-from book.checks.outcome import Check, Context, Outcome, broken, counted
+from book.checks.outcome import Check, Context, Outcome, broken, combined, counted
 from book.checks.places import BOOK, PACKAGES, PLAYER
 from book.common import process
 from book.common.paths import PAGE_COMPILER, ROOT
@@ -105,7 +105,7 @@ def _under_node(folder: str, seconds: float, **env: str) -> Outcome:
 
 def _combine_outcomes(*outcomes: Outcome) -> Outcome:
     """Adds up outcomes. The total counts as skipped if one was skipped and none failed."""
-    failed = sum(outcome.failed for outcome in outcomes)
-    skipped = "" if failed else "; ".join(each.skipped for each in outcomes if each.skipped)
-    log = "\n".join(outcome.log for outcome in outcomes)
-    return Outcome(sum(outcome.passed for outcome in outcomes), failed, log, skipped)
+    total = combined(outcomes)
+    if total.ok:
+        total.skipped = "; ".join(each.skipped for each in outcomes if each.skipped)
+    return total

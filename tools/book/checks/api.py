@@ -32,7 +32,7 @@ def check(_: Context) -> Outcome:
                 Etcd(version, etcds.build_from_source(version), etcdctl, etcds.tool("etcdutl"))
             )
         except peers.Absent as reason:
-            outcome.log += f"skipped: no etcd {version}: {reason}\n"
+            outcome.skip_test(f"no etcd {version}: {reason}")
     for seed, each in enumerate(versions, 1):
         stories = comparison.scenarios(each, raftetcd, replay, seed, REQUESTS)
         converter = converting.Converter(each.server, each.etcdctl, raftetcd)
@@ -61,7 +61,7 @@ def clients_check(context: Context) -> Outcome:
         try:
             problems = comparison.differences(partial(libraries.differences, fetch(), raftetcd))
         except peers.Absent as reason:
-            outcome.log += f"skipped: {name} is unavailable: {reason}\n"
+            outcome.skip_test(f"{name} is unavailable: {reason}")
             continue
         outcome.passed += not problems
         outcome.failed += len(problems)

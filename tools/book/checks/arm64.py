@@ -12,7 +12,7 @@ from pathlib import Path
 from book.checks import emulation
 from book.checks.code import SHORT
 from book.checks.emulation import BUILD_DIR, CLANG, QEMU, TOOLCHAIN, TRIPLE
-from book.checks.outcome import Context, Outcome, broken, of_junit
+from book.checks.outcome import Context, Outcome, broken, combined, of_junit
 from book.common import process
 from book.common.paths import EXERCISES, ROOT
 from book.common.refusal import Refusal
@@ -46,8 +46,7 @@ def check(_: Context) -> Outcome:
             parts = [*handouts(Path(scratch)), *raftcheck(Path(scratch)), *unit_tests()]
     except Refusal as refusal:
         return broken(str(refusal))
-    log = "\n".join(part.log for part in sorted(parts, key=lambda part: not part.ok))
-    return Outcome(sum(p.passed for p in parts), sum(p.failed for p in parts), log)
+    return combined(parts)
 
 
 def unit_tests() -> Iterator[Outcome]:

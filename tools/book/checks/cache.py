@@ -24,7 +24,7 @@ from book.setup import versions
 from weave.digests import digest
 from weave.files import write_if_changed
 
-FORMAT = "1"
+FORMAT = "2"
 LOCAL_DIR = BUILD / "test" / "verdicts"
 SHARED_DIR = CACHE / "verdicts"
 MAX_AGE_SECONDS = 30 * 86400  # seconds until a stored result expires
@@ -65,8 +65,9 @@ def lookup(check: Check, shared: bool = True) -> Outcome | None:
     for key in keys(check):
         for directory in (LOCAL_DIR, SHARED_DIR) if shared else (LOCAL_DIR,):
             with suppress(OSError, ValueError, KeyError, TypeError):
-                passed = json.loads((directory / f"{key}.json").read_text("utf-8"))["passed"]
-                return Outcome(int(passed), 0, cached=True)
+                stored = json.loads((directory / f"{key}.json").read_text("utf-8"))
+                passed, skipped = int(stored["passed"]), tuple(stored["skipped_tests"])
+                return Outcome(passed, 0, cached=True, skipped_tests=skipped)
     return None
 
 
@@ -76,7 +77,7 @@ def store_outcome(check: Check, outcome: Outcome, before: Sequence[str]) -> None
     if outcome.failed:
         _remove(before, LOCAL_DIR, SHARED_DIR)
     elif not (outcome.skipped or outcome.brief) and next(keys(check)) in before:
-        store_pass(check.name, outcome.passed, before)
+        store_pass(check.name, outcome, before)
 
 
 def discard(check: Check) -> None:
@@ -90,8 +91,9 @@ def _remove(keys: Sequence[str], *paths: Path) -> None:
             (directory / f"{key}.json").unlink(missing_ok=True)
 
 
-def store_pass(name: str, passed: int, keys: Iterable[str]) -> None:
-    text = json.dumps({"check": name, "passed": passed})
+def store_pass(name: str, outcome: Outcome, keys: Iterable[str]) -> None:
+    stored = {"check": name, "passed": outcome.passed, "skipped_tests": outcome.skipped_tests}
+    text = json.dumps(stored)
     for directory in (LOCAL_DIR, SHARED_DIR) if is_clean() else (LOCAL_DIR,):
         _remove_expired(directory)
         for key in keys:

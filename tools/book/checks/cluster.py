@@ -126,7 +126,7 @@ def witness_check(_: Context) -> Outcome:
         try:
             versions[version] = etcds.build_from_source(version)
         except peers.Absent as reason:
-            outcome.log += f"skipped: no etcd {version}: {reason}\n"
+            outcome.skip_test(f"no etcd {version}: {reason}")
     scenarios = {
         version: partial(mixed_witness.run, program) for version, program in versions.items()
     }

@@ -11,10 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
 
-from book.checks import reading
+from book.checks import etcd_scripts, reading
 from book.checks.outcome import Context, Outcome, broken, combined, of_junit
 from book.common import process
-from book.common.paths import BUILD, peer_scenarios
+from book.common.paths import BUILD
 from book.cpp import cmake, programs, shared_build
 from book.cpp.stage_trees import stage_tree
 from book.exercises.build_tree import replaced
@@ -51,6 +51,8 @@ THREADS = re.compile(
 )
 SHORT = {"RAFT_ROUNDS": "10"}  # percent; who changes a test at a stage runs all of it there
 TESTS = "tests"  # CMake's name for the rooms' test programs
+CORE = "core"  # the name of the check that runs CORE_PROGRAMS
+CORE_PROGRAMS = ("base_test", "csp_test", "raftpb_test", "raft_test", "rafttest_test", "node_test")
 # Instrumented code makes GCC 12 warn of overlaps that are not there (-Wrestrict, GCC bug 105651),
 # so its sanitizers' builds are not strict. g++ compiles every line strictly in the stages' own
 # checks.
@@ -113,7 +115,7 @@ def _tested(
         with _test_slots:
             done = process.run(
                 [*prefix, where / program, *flags],
-                env=peer_scenarios() | sharding | (env or {}),
+                env=etcd_scripts.environment() | sharding | (env or {}),
                 timeout=1500,
             )
         outcome = of_junit(report, done)
@@ -168,11 +170,15 @@ def _has_programs(stage: Stage) -> bool:
 
 def whole_stage(name: str, context: Context) -> Outcome:
     """A stage's rooms compile without a warning, and the tests that it is about pass; at the last
-    one, these are all. Programs are built at every eighth stage, with those of the pictures."""
+    one, these are all that the check `core` does not run in the same run. Programs are built at
+    every eighth stage, with those of the pictures."""
     where, complaint = _built_briefly(name) if context.brief else _built_stage(name, context.named)
     if complaint:
         return broken(complaint)
-    outcome = _tested(where, f"stage-{name}", _programs(where))
+    programs = _programs(where)
+    if CORE in context.selected and name == story.load().last.name:
+        programs = [program for program in programs if program not in CORE_PROGRAMS]
+    outcome = _tested(where, f"stage-{name}", programs)
     if outcome.ok and outcome.passed == 0:
         return broken("no test ran:\n" + outcome.log)
     outcome.brief = context.brief
@@ -202,6 +208,17 @@ def _built_briefly(name: str) -> tuple[Path, str]:
     tree, tests = stage_tree(name), brief_tests(history().story.stage(name))
     where = tree / "t-brief"
     return where, _built(tree, where, targets=(TESTS, *_rooms(tree)), only_tests=tests)
+
+
+def core(_: Context) -> Outcome:
+    """Builds and tests the Raft node of the last stage, in the directory that `last_build` then
+    completes. The node needs none of the servers' libraries."""
+    tree = stage_tree()
+    where = shared_build.directory(tree)
+    configured = shared_build.configure(tree, target=" ".join(CORE_PROGRAMS))
+    if complaint := _compiled(configured, where, True, CORE_PROGRAMS):
+        return broken(complaint)
+    return _tested(where, CORE, list(CORE_PROGRAMS))
 
 
 def last_build(_: Context) -> Outcome:

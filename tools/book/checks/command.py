@@ -8,7 +8,7 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.checks import cache, costs, display, engine, one_file, registry, selection, style
+from book.checks import cache, code, costs, display, engine, one_file, registry, selection, style
 from book.checks.outcome import Check, Context, Depth
 from book.checks.selection import Selection
 from book.common import terminal
@@ -66,7 +66,7 @@ def run(options: Options) -> int:
     if options.plan:
         display.plan(chosen, selected, notes)
         return 0
-    # A result must not depend on the network, or on what an earlier command has downloaded.
+    # Unless the user sets the mode, no check downloads etcd's source and no page shows it.
     os.environ.setdefault(checkouts.MODE, "off")
     _install(chosen)
     if options.restart:
@@ -78,6 +78,7 @@ def run(options: Options) -> int:
         named=bool(options.only),
         brief=options.deep and not (options.only or options.quick),
         resume=options.everything and not options.restart,
+        selected=frozenset(check.name for check in chosen),
     )
     started = time.monotonic()
     results = engine.Run(chosen, context).all()
@@ -141,5 +142,5 @@ def _install(chosen: Sequence[Check]) -> None:
             covered |= packages
     if any(need.name in covered for need in needs.NPM):
         npm.install(npm.OPTIONS["test"])
-    if any(check.name == "complete-site" for check in chosen):
+    if any(check.name in ("complete-site", code.CORE) for check in chosen):
         checkouts.download_for_site()  # during the run, it would outdate pages that checks read

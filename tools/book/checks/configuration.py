@@ -128,7 +128,7 @@ def check(context: Context) -> Outcome:
     try:
         programs["etcd"] = Path(etcds.build_from_source(etcds.VERSIONS[-1]))
     except peers.Absent as reason:
-        outcome.log += f"skipped: no etcd to compare the values of flags with: {reason}\n"
+        outcome.skip_test(f"no etcd to compare the values of flags with: {reason}")
         return outcome
     compare = partial(flag_values.values_that_etcd_accepts, every_source=context.named)
     values = remedies.run(programs, {"values_that_etcd_accepts": compare})

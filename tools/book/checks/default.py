@@ -29,6 +29,24 @@ END_TO_END = ("channels", "giving-up-politely")  # the chapters that `./book tes
 
 
 def checks(story: Story) -> list[Check]:
+    """The check `core` runs before the others of `./book test`, and so gets every processor."""
+    core = _test(
+        code.CORE,
+        "the Raft node builds without warnings and passes its tests, including etcd's scripts",
+        code.core,
+        TREE + WEAVE,
+        counts=code.last_tree,
+        tools="core",
+        has_tests=True,
+    )
+    others = (
+        replace(check, after=(core.name, *check.after)) if check.depth is Depth.TEST else check
+        for check in _other_checks(story)
+    )
+    return [core, *others]
+
+
+def _other_checks(story: Story) -> list[Check]:
     per_chapter = [
         *_of_stages(story),
         *(check for chapter in story.chapters for check in _of_chapter(story, chapter)),

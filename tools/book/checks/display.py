@@ -5,12 +5,13 @@ from __future__ import annotations
 import re
 import textwrap
 import time
-from collections.abc import Sequence
+from collections import Counter
+from collections.abc import Mapping, Sequence
 from contextlib import ExitStack
 from types import SimpleNamespace
 from unittest.mock import patch
 
-from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
+from rich.progress import Progress, SpinnerColumn, TaskID, TextColumn, TimeElapsedColumn
 
 from book.checks.outcome import Check, Outcome
 from book.checks.selection import GROUPS, Selection
@@ -23,6 +24,8 @@ FAILED = re.compile(
     r"not ok |FAILED|\[  FAILED  \] \S+\.|==\d+== ?ERROR|WARNING: ThreadSanitizer|  what\(\):"
 )
 MAX_REPEATED = 3  # failures of one check that are named again below the table
+# Seconds between the lines of a log that name the running checks: during a build, and otherwise.
+BUILD_HEARTBEAT_SECONDS, HEARTBEAT_SECONDS = 30, 60
 HEAD = ("check", "passed", "failed", "seconds", "")
 
 
@@ -38,9 +41,10 @@ class Display:
 
     def __init__(self) -> None:
         self._bar: Progress | None = None
-        self._tasks: dict[str, object] = {}
+        self._tasks: dict[str, TaskID] = {}
         self._since: dict[str, float] = {}
-        self._last_output = time.monotonic()
+        self._builds: dict[str, str] = {}  # the progress of each check's current build
+        self._last_output = self._last_heartbeat = time.monotonic()
         self._cleanup = ExitStack()
 
     def __enter__(self) -> Display:
@@ -68,11 +72,18 @@ class Display:
         if self._bar:
             self._tasks[name] = self._bar.add_task(name, total=None)
 
+    def build_progress(self, name: str, done: int, total: int, _file: str) -> None:
+        """Shows how far the build of a running check is. The check's own thread calls this."""
+        self._builds[name] = f", built {done} of {total} files" if done < total else ""
+        if self._bar:
+            self._bar.update(self._tasks[name], description=name + self._builds[name])
+
     def finish(self, check: Check, outcome: Outcome, seconds: float) -> None:
         name = check.name
         self._since.pop(name, None)
+        self._builds.pop(name, None)
         if self._bar:
-            self._bar.remove_task(self._tasks.pop(name))  # type: ignore[arg-type]
+            self._bar.remove_task(self._tasks.pop(name))
         self._last_output = time.monotonic()
         if outcome.skipped:
             terminal.line(f"- {name}: skipped, {outcome.skipped}", "yellow")
@@ -81,20 +92,25 @@ class Display:
         if check.has_tests:
             words = f"{name}: {outcome.passed} passed"
             words += f", {outcome.failed} failed" if outcome.failed else ""
+        words += f", {_skipped_count(outcome)}" if outcome.skipped_tests else ""
         words += ", unchanged" if outcome.cached else f", {terminal.seconds(seconds)}"
         (terminal.good if outcome.ok else terminal.bad)(words)
 
     def print_heartbeat(self) -> None:
-        """Names the running checks after a minute without output, unless spinners show them."""
-        if not self._bar and time.monotonic() - self._last_output > 60:
-            self._last_output = time.monotonic()
-            terminal.line(
-                "  … running: "
-                + ", ".join(
-                    f"{name} ({terminal.seconds(time.monotonic() - since)})"
-                    for name, since in self._since.items()
-                )
+        """Names the running checks, unless spinners show them: regularly during a build, and
+        otherwise after a minute without output."""
+        now = time.monotonic()
+        is_building = any(map(self._builds.get, self._since))
+        is_due = now - self._last_output > HEARTBEAT_SECONDS or (
+            is_building and now - self._last_heartbeat > BUILD_HEARTBEAT_SECONDS
+        )
+        if is_due and not self._bar:
+            self._last_output = self._last_heartbeat = now
+            running = (
+                f"{name} ({terminal.seconds(now - since)}{self._builds.get(name, '')})"
+                for name, since in self._since.items()
             )
+            terminal.line(f"  … running: {', '.join(running)}")
 
 
 def print_checks(checks: Sequence[Check]) -> None:
@@ -152,7 +168,8 @@ def summary(
     seconds: float,
     notes: Sequence[str] = (),
 ) -> int:
-    """Prints the ends of the failed logs, the table, the notes, and last the two totals."""
+    """Prints the ends of the failed logs, the table, the notes, what was skipped, and last the two
+    totals."""
     for check in checks:
         outcome, _ = results[check.name]
         if not outcome.ok:
@@ -173,12 +190,33 @@ def summary(
     tallies = [tally(check, results[check.name][0]) for check in checks]
     passed, failed = (sum(counts[column] for counts in tallies) for column in (0, 1))
     _notes(notes)
+    for text in skip_lines({check.name: results[check.name][0] for check in checks}):
+        terminal.line(text, "yellow")
     for check in checks:
         for text in failure_lines(check.name, results[check.name][0]):
             terminal.line(text, "red")
     terminal.line(f"all checks took {terminal.seconds(seconds)}", "dim")
     terminal.line(f"{passed} passed, {failed} failed")
     return 1 if failed else 0
+
+
+def skip_lines(outcomes: Mapping[str, Outcome]) -> list[str]:
+    """Lists the checks that did not run, and then the tests that the other checks have skipped."""
+    checks = [f"  {name}: {each.skipped}" for name, each in outcomes.items() if each.skipped]
+    tests = Counter((name, why) for name, each in outcomes.items() for why in each.skipped_tests)
+    lines = [f"Skipped {_counted(len(checks), 'check')}:", *checks] if checks else []
+    if tests:
+        lines.append(f"Skipped {_counted(tests.total(), 'test')}:")
+        lines += [f"  {count} in {name}: {why}" for (name, why), count in tests.items()]
+    return lines
+
+
+def _counted(count: int, noun: str) -> str:
+    return f"{count} {noun}" if count == 1 else f"{count} {noun}s"
+
+
+def _skipped_count(outcome: Outcome) -> str:
+    return f"{_counted(len(outcome.skipped_tests), 'test')} skipped"
 
 
 def failure_lines(name: str, outcome: Outcome) -> list[str]:
@@ -203,6 +241,8 @@ def _row(check: Check, outcome: Outcome, seconds: float) -> tuple[str, ...]:
     )
     if not (note or check.has_tests) and (items := outcome.passed + outcome.failed) > 1:
         note = f"{items:,} items"
+    if outcome.skipped_tests:
+        note = ", ".join(filter(None, (note, _skipped_count(outcome))))
     return check.name, *map(str, tally(check, outcome)), f"{seconds:.1f}", note
 
 

@@ -6,6 +6,7 @@ import threading
 import time
 import traceback
 from concurrent.futures import FIRST_COMPLETED, Future, ThreadPoolExecutor, wait
+from functools import partial
 
 from book.checks import cache, costs
 from book.checks.display import Display
@@ -14,6 +15,7 @@ from book.checks.outcome import Check, Context, Outcome, broken
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from weave.errors import WeaveError, WeaveErrors
 
 LOGS = BUILD / "test"
@@ -116,6 +118,7 @@ class Run:
     def _one(self, check: Check) -> tuple[Outcome, float]:
         started = time.monotonic()
         before: list[str] = []
+        cmake.default_listener.set(partial(self._display.build_progress, check.name))
         try:
             before = [*cache.keys(check)]
             outcome = check.run(self.context)

@@ -75,10 +75,13 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
     return good, wrong
 
 
-def check_released(site: Path, listing: Path = RELEASED) -> tuple[int, list[str]]:
-    """Like `check`, for the addresses of earlier releases, which other sites may link to."""
+def check_released(
+    site: Path, listing: Path = RELEASED, omitted: tuple[str, ...] = ()
+) -> tuple[int, list[str]]:
+    """Like `check`, for the addresses of earlier releases, which other sites may link to. Addresses
+    that start with one of the `omitted` prefixes are not followed."""
     lines = listing.read_text(encoding="utf-8").splitlines()
-    addresses = [line for line in lines if not line.startswith("#")]
+    addresses = [line for line in lines if not line.startswith(("#", *omitted))]
     pages, front = cache(Page), site / "index.html"
     wrong = [
         f"released address {address}: {problem}; for a moved file, add a row to moved.toml"

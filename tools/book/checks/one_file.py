@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
+from book.checks import etcd_scripts
 from book.common import process, terminal
-from book.common.paths import ROOT, peer_scenarios
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
@@ -29,16 +30,16 @@ def run(given: Path) -> int:
     install.ensure("stages")
     tree = stage_tree()
     build_dir, target = tree / "t-file", _target(file)
-    with terminal.Step(f"Compiling {file}"):
+    with terminal.Step(f"Compiling {file}") as step:
         done = cmake.configure(tree, build_dir, target=target, only_tests=[file], batch=BATCH)
         if done.ok:
-            done = cmake.build(build_dir, [target])
+            done = cmake.build(build_dir, [target], step.at)
     if errors := cmake.warned(done.output) if done.ok else cmake.complaints(done.output):
         terminal.line(with_source_lines(errors, loaded))
     if not done.ok:
         return 1
     command = [str(build_dir / target), "--gtest_color=no", "--gtest_brief=1"]
-    done = process.run(command, env=peer_scenarios(), timeout=cmake.PATIENCE)
+    done = process.run(command, env=etcd_scripts.environment(), timeout=cmake.PATIENCE)
     terminal.line(with_source_lines(done.output.rstrip(), loaded))
     if done.ok and "[  PASSED  ] 0 tests" in done.output:
         raise Refusal(f"no test of {file} ran", "add a test, or correct GTEST_FILTER")

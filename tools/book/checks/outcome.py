@@ -11,6 +11,8 @@ from xml.etree import ElementTree
 
 from book.common.process import Done
 
+NO_REASON = "no reason was given"
+
 
 @dataclass
 class Outcome:
@@ -21,10 +23,16 @@ class Outcome:
     cached: bool = False
     brief: bool = False  # only a part of the check ran, so `--all` must not reuse the result
     failures: tuple[str, ...] = ()  # the output of each program that failed, if several ran
+    skipped_tests: tuple[str, ...] = ()  # the reason of each test that the check has skipped
 
     @property
     def ok(self) -> bool:
         return self.failed == 0
+
+    def skip_test(self, reason: str) -> None:
+        """Records that one part of a check could not run."""
+        self.skipped_tests += (reason,)
+        self.log += f"skipped: {reason}\n"
 
 
 @dataclass(frozen=True)
@@ -36,6 +44,7 @@ class Context:
     named: bool = False  # by --only: whoever asks for a check has time for all of it
     brief: bool = False  # by --deep, which must fit into the time of CI
     resume: bool = False  # reuse the results that passed in this clone with the same inputs
+    selected: frozenset[str] = frozenset()  # the names of all checks of the run
 
 
 class Depth(Enum):
@@ -71,6 +80,7 @@ def combined(outcomes: Iterable[Outcome]) -> Outcome:
         sum(part.failed for part in parts),
         "\n".join(part.log for part in parts),
         failures=tuple(log for part in parts if not part.ok for log in part.failures or [part.log]),
+        skipped_tests=tuple(reason for part in parts for reason in part.skipped_tests),
     )
 
 
@@ -97,7 +107,14 @@ def of_junit(report: Path, done: Done) -> Outcome:
     skipped = sum(int(s.get("skipped", 0)) for s in suites)
     if not done.ok and not failed:
         failed = 1
-    return Outcome(max(0, total - failed - skipped), failed, done.output)
+    reasons = tuple(_reason(element) for element in root.iter("skipped"))
+    return Outcome(max(0, total - failed - skipped), failed, done.output, skipped_tests=reasons)
+
+
+def _reason(skipped: ElementTree.Element) -> str:
+    """Returns the reason of a skipped test, without the location that GoogleTest puts first."""
+    message = re.sub(r"\A.*:\d+\n", "", skipped.get("message", ""))
+    return " ".join(message.split()) or NO_REASON
 
 
 def counted(output: str) -> tuple[int, int] | None:

@@ -25,6 +25,10 @@ PAGES = BUILD / "test" / "site"  # another one is served while somebody reads
 DOCTREES = BUILD / "test" / "doctrees"
 BUILT_FROM = BUILD / "test" / "site.digest"  # of the sources of the last successful build
 GLANCE = ("front light", "elections plays", "playground light")
+REVEAL = ROOT / "node_modules" / "reveal.js" / "dist" / "reveal.js"
+NO_SLIDES = (
+    "the site has no slides, because npm could not install reveal.js: see build/setup/npm.log"
+)
 
 
 def book(context: Context) -> Outcome:
@@ -84,8 +88,10 @@ def links(_: Context) -> Outcome:
     """Every link and anchor inside the book resolves, and so does every released address."""
     ensure_pages()
     good, wrong = link_check.check(PAGES)
-    kept, lost = link_check.check_released(PAGES)
-    return Outcome(good + kept, len(wrong + lost), "\n".join(wrong + lost))
+    has_slides = REVEAL.exists()
+    kept, lost = link_check.check_released(PAGES, omitted=() if has_slides else ("slides/",))
+    skipped = () if has_slides else (NO_SLIDES,)
+    return Outcome(good + kept, len(wrong + lost), "\n".join(wrong + lost), skipped_tests=skipped)
 
 
 def search(_: Context) -> Outcome:

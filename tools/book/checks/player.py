@@ -8,7 +8,7 @@ import shutil
 import tempfile
 from pathlib import Path
 
-from book.checks.outcome import Context, Outcome, broken
+from book.checks.outcome import NO_REASON, Context, Outcome, broken
 from book.checks.wasm import STOPPED, random_text
 from book.common import process
 from book.common.paths import ROOT
@@ -78,7 +78,9 @@ def judged(done: process.Done) -> Outcome:
     if not {"pass", "fail"} <= counts.keys():
         return broken("the player's tests did not finish:\n" + done.output)
     failed = int(counts["fail"]) or int(not done.ok)
-    return Outcome(int(counts["pass"]), failed, _failures(done.output))
+    skips = re.findall(r"^\s*ok \d+ .*? # SKIP ?(.*)$", done.output, re.MULTILINE)
+    reasons = tuple(reason or NO_REASON for reason in skips)
+    return Outcome(int(counts["pass"]), failed, _failures(done.output), skipped_tests=reasons)
 
 
 def _failures(output: str) -> str:

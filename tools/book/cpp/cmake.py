@@ -9,6 +9,7 @@ import re
 import shutil
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
+from contextvars import ContextVar
 from dataclasses import replace
 from pathlib import Path
 
@@ -24,6 +25,8 @@ JOBS = max(2, min(os.cpu_count() or 2, 8))
 PATIENCE = 1800  # seconds that a build may take
 STEP = re.compile(r"^\[(\d+)/(\d+)\] (.*)")
 Tell = Callable[[int, int, str], None]
+# Receives the progress of this thread's builds if the caller of `build` passes no listener.
+default_listener: ContextVar[Tell | None] = ContextVar("default_listener", default=None)
 # One way of compiling for stages, pictures, exercises and pages' commands, so that they share their
 # objects. Each room is compiled as one text, and so are its tests: headers are most of what a
 # compiler reads here, and file by file a stage takes three times as long. Without the optimiser it
@@ -155,12 +158,14 @@ def _linker_flags(compiler: str, kind: str) -> str:
 
 
 def configure(
-    tree: Path, build: Path, tests: bool = True, target: str = "", **how: object
+    tree: Path, build: Path, tests: bool = True, target: str = "", key: str = "", **how: object
 ) -> process.Done:
     """Runs CMake unless the build directory is configured in just this way already. Without
-    `tests`, none will be compiled there. With a `target`, only its headers are precompiled."""
+    `tests`, none will be compiled there. With a `target`, or several separated by spaces, only
+    their headers are precompiled. A changed `key` makes CMake start from an empty directory."""
     given = options(**how)  # type: ignore[arg-type]
     rules = Path(str(how["toolchain"])).read_text() if how.get("toolchain") else ""
+    rules += key
     with _alone(build):
         done = _configure(
             ["cmake", "-S", str(tree), "-B", str(build), "-G", "Ninja", *given], tree, build, rules
@@ -215,6 +220,7 @@ def build(
     """With `anew`, ccache is told what is compiled, and not asked. What is `debugged` names the
     folder that it was compiled in, so other clones' objects are not taken. Builds that are long
     even when they are healthy pass `has_deadline=False`."""
+    tell = tell or default_listener.get()
 
     def hear(text: str) -> None:
         if tell and (step := STEP.match(text)):

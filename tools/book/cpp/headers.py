@@ -12,6 +12,7 @@ import re
 import shlex
 import shutil
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from book.common import process
@@ -20,6 +21,7 @@ from weave.digests import digest
 from weave.locks import exclusive
 
 CACHE_DIR = BUILD / "headers"
+JOBS = 2  # headers that are compiled at once
 SWITCHES = Path(__file__).with_name("switches.cmake")
 
 
@@ -49,7 +51,7 @@ DEFINED = "#define CPPHTTPLIB_OPENSSL_SUPPORT\n"  # as code/rafthttp/http.hpp do
 NODISCARD_ERROR = Path(__file__).with_name("nodiscard_error.hpp")
 
 
-_seen: dict[Path, tuple[str, int, bool]] = {}  # the configuration last precompiled for each build
+_seen: dict[Path, tuple[object, ...]] = {}  # the configuration last precompiled for each build
 
 
 def folder(configuration: str) -> Path | None:
@@ -99,18 +101,23 @@ def precompile(
     per process and CMake run. With a `target`, headers that it does not use are skipped."""
     commands = build / "compile_commands.json"
     try:
-        known = (str(directory), commands.stat().st_mtime_ns, tests)
+        known = (str(directory), commands.stat().st_mtime_ns, tests, target)
         if _seen.get(build) == known and directory.exists():
             return
         entries = json.loads(commands.read_text(encoding="utf-8"))
     except (OSError, ValueError):
         return
-    used = process.run(["ninja", "-C", build, "-t", "commands", target]).output if target else ""
-    for name in HEADERS:
+    listing = ["ninja", "-C", str(build), "-t", "commands", *target.split()]
+    used = process.run(listing).output if target else ""
+
+    def precompile_if_wanted(name: str) -> None:
         wanted = tests or not name.endswith("tests.hpp")
         wanted = wanted and (not target or f"/{directory.name}/{name}" in used)
         if wanted and (command := _command(entries, directory / name)):
             _precompile(command, build, directory / name, env)
+
+    with ThreadPoolExecutor(JOBS) as pool:
+        list(pool.map(precompile_if_wanted, HEADERS))
     _seen[build] = known
 
 

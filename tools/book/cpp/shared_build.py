@@ -12,6 +12,7 @@ from pathlib import Path
 from book.common import process
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.setup import install, needs
 from weave import story
 
 
@@ -20,20 +21,28 @@ def directory(tree: Path) -> Path:
 
 
 def configure(
-    tree: Path, separate_sources: str = "", only_tests: Sequence[str] = ()
+    tree: Path, separate_sources: str = "", only_tests: Sequence[str] = (), target: str = ""
 ) -> process.Done:
     """Configures `t/` with warnings as errors. `separate_sources` and `only_tests` (see
     `cmake.options`) apply to earlier stages only, whose `t/` has a single user. The last stage has
-    one configuration."""
+    one configuration. With a `target`, only the headers that it needs are precompiled."""
     if tree.name == story.load().last.name:
         separate_sources, only_tests = "", ()
     return cmake.configure(
         tree,
         directory(tree),
+        target=target,
+        key=_installed_libraries(),
         werror=True,
         alone=separate_sources,
         only_tests=only_tests,
     )
+
+
+def _installed_libraries() -> str:
+    """CMake omits the modules whose libraries are missing, as they are after the check `core`
+    alone. It must look again when those libraries have been installed."""
+    return " ".join(need.name for need in needs.STAGES if install.has_header(need))
 
 
 def program(tree: Path, target: str, on_progress: cmake.Tell | None = None) -> Path:

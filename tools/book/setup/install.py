@@ -24,6 +24,10 @@ def _met_without_apt(need: Need) -> bool:
         return True
     if need.module and sys.prefix != sys.base_prefix:
         return importlib.util.find_spec(need.module) is not None
+    return has_header(need)
+
+
+def has_header(need: Need) -> bool:
     include_dirs = (Path("/usr/include"), Path("/usr/local/include"), Path("/opt/homebrew/include"))
     return bool(need.header) and any(
         (directory / need.header).exists() for directory in include_dirs

@@ -634,6 +634,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "java": JAVA,
     "tlc": JAVA + MAVEN,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
+    "core": _without(COMPILE + GTEST, "make", "liblmdb-dev") + FAST_COMPILE,
     "stages": STAGES + SYMBOLS + FAST_COMPILE,
     "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL,
     "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),

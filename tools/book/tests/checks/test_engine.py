@@ -1,6 +1,9 @@
 """The engine of `./book test`: slots, order, what is kept, the last line."""
 
+import re
 import threading
+import time
+from types import SimpleNamespace
 
 import pytest
 
@@ -9,6 +12,7 @@ from book.checks.outcome import Check, Context, Outcome, counted, of_junit
 from book.common import process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from book.exercises import acceptance
 
 
@@ -205,3 +209,18 @@ def test_a_tool_that_fails_beside_a_clean_report_is_a_failure(tmp_path):
 def test_the_last_count_of_a_log_counts():
     assert counted("1 passed, 0 failed\nx\n7 passed, 2 failed\n") == (7, 2)
     assert counted("nothing") is None
+
+
+def test_a_log_shows_how_far_the_build_of_a_check_is(here, monkeypatch, capsys):
+    monkeypatch.setattr(engine, "MIN_INTERVAL_SECONDS", 0.01)
+    monkeypatch.setattr(display, "BUILD_HEARTBEAT_SECONDS", 0)
+
+    def ninja(_command, on_line, **_):
+        on_line("[3/12] Building CXX object code/raft.o")
+        time.sleep(0.3)
+        return process.Done(0, "", 0.3)
+
+    monkeypatch.setattr(cmake, "process", SimpleNamespace(run=ninja))
+    check = make("slow", lambda _: Outcome(int(cmake.build(here / "b").ok)))
+    engine.Run([check], Context()).all()
+    assert re.search(r"running: slow \(\S+ s, built 3 of 12 files\)", capsys.readouterr().out)

@@ -22,8 +22,8 @@ def configured(monkeypatch):
     """Records each configuration and makes it fail, so that nothing is compiled."""
     calls = []
 
-    def configure(tree, build, tests=True, **options):
-        calls.append((build, tuple(cmake.options(**options))))
+    def configure(tree, build, tests=True, target="", key="", **options):
+        calls.append((build, key, tuple(cmake.options(**options))))
         return process.Done(1, "", 0.0)
 
     monkeypatch.setattr(cmake, "configure", configure)
@@ -34,6 +34,7 @@ def configured(monkeypatch):
 def test_all_users_of_the_last_stage_configure_it_identically(configured):
     users: list[Callable[[], object]] = [
         lambda: code.whole_stage(story.load().last.name, Context()),
+        lambda: code.core(Context()),
         lambda: pictures.build_programs(stage_tree(), strict=True),
         peers.ours,
         files.ours,
