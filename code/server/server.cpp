@@ -206,9 +206,9 @@ std::optional<Server::StateHash> Server::stateHash() const {
 
 void Server::tick() {
   const auto isTime = [this] {
-    node_->tick();
-#if STAGE >= API
-    afterTick();
+    tickNode();
+#if STAGE >= LEASE
+    if (lead() == raft::kNone) campaignIfAlone();
 #endif
     return true;
   };
@@ -218,15 +218,13 @@ void Server::tick() {
   }
 }
 
+void Server::tickNode() {
 #if STAGE >= API
-void Server::afterTick() {
   if (csp::Clock::now() >= diskDeadline_.load()) driver_->suspendFastReads();
-#if STAGE >= LEASE
-  if (lead() == raft::kNone) campaignIfAlone();
 #endif
+  node_->tick();
 }
 
-#endif
 #if STAGE >= LEASE
 // The only voter has no competing candidates, so it need not wait for an election
 // timeout. A candidate does not campaign again, because its vote's fsync may outlast a

@@ -258,6 +258,7 @@ class Server final : public rafthttp::Raft {
   void connect();
   void reconnect();
   void tick();
+  void tickNode();
   Error catchUp(const csp::Context& ctx);
   void publish();
   void monitor();
@@ -265,7 +266,6 @@ class Server final : public rafthttp::Raft {
   void proposeOwnEntry(std::string data);
 #if STAGE >= API
   bool arrivesSoon(const csp::Context& ctx, const csp::Channel<csp::Unit>& signal);
-  void afterTick();
 #endif
 #if STAGE >= LEASE
   void campaignIfAlone();
