@@ -31,6 +31,11 @@ def text(data: bytes, name: str, wanted: str = "plain text") -> str:
     return re.sub(r"\r\n?", "\n", found)
 
 
+def printable(text: str) -> str:
+    """Escapes the bytes of file names that are not UTF-8, so that the text can be written."""
+    return text.encode(errors="surrogateescape").decode(errors="backslashreplace")
+
+
 def in_any_case(file: Path) -> Path:
     """`file` if it exists, or else the only file beside it whose name differs in letter case."""
     if file.exists() or file.is_symlink() or not file.parent.is_dir():

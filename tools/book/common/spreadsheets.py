@@ -4,16 +4,21 @@ from __future__ import annotations
 
 import csv
 import io
+import re
 from collections.abc import Collection, Iterable
+from contextlib import suppress
+from functools import cache
 from pathlib import Path
 
-from book.common import saved
+from book.common import saved, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 
 BYTE_ORDER_MARK = "\N{ZERO WIDTH NO-BREAK SPACE}"  # without it, Excel reads UTF-8 as Windows-1252
 SEPARATORS = ",;\t|"
 FORMULA = ("=", "+", "-", "@", "\t", "\r")
+# A word of only two-byte characters. In Windows-1252, accented letters have ASCII neighbours.
+GBK_WORD = re.compile(rb"(?<![A-Za-z\x80-\xff])(?:[\xb0-\xf7][\xa1-\xfe])+(?![A-Za-z])")
 
 
 def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], list[list[str]]]:
@@ -24,7 +29,7 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
     above the header are skipped.
     """
     try:
-        text = saved.text(file.read_bytes(), shown(file), "CSV")
+        text = _decoded(file.read_bytes(), shown(file))
     except OSError as error:
         raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
     try:
@@ -46,6 +51,22 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
     return head, [row for row in rows[at + 1 :] if row != head and "".join(row).strip()]
 
 
+@cache  # a table may be read several times, but gets one warning
+def _decoded(data: bytes, name: str) -> str:
+    """Decodes a table. Excel saves CSV files in the system's encoding, which has to be guessed."""
+    text, encoding = saved.text(data, name, "CSV"), "Windows-1252"
+    if data.startswith(saved.UTF16_BOMS) or data.decode(errors="ignore").encode() == data:
+        return text
+    if GBK_WORD.search(data):
+        with suppress(UnicodeDecodeError):
+            text, encoding = saved.text(data.decode("gb18030").encode(), name), "GBK"
+    terminal.warn(
+        f"{name} is not UTF-8, so it is read as {encoding} — if names look wrong, save it as "
+        "CSV UTF-8"
+    )
+    return text
+
+
 def heading(cell: str) -> str:
     """Normalizes a column's name for comparison."""
     return " ".join(cell.replace(BYTE_ORDER_MARK, "").casefold().split())
@@ -55,7 +76,7 @@ def to_csv(rows: Iterable[Iterable[object]]) -> str:
     """Formats rows as CSV, escaping text that a spreadsheet would evaluate as a formula."""
     text = io.StringIO()
     csv.writer(text, lineterminator="\n").writerows(map(_cell, row) for row in rows)
-    return BYTE_ORDER_MARK + text.getvalue()
+    return BYTE_ORDER_MARK + saved.printable(text.getvalue())
 
 
 def _cell(value: object) -> object:

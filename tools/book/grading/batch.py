@@ -8,6 +8,7 @@ import os
 import queue
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor, as_completed
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -242,8 +243,8 @@ def _grade_all(
         box = boxes.get()
         try:
             _grade_submission(batch, submission, programs, box)
-        except Refusal as refusal:
-            batch.failed[submission.name] = str(refusal)
+        except (Refusal, OSError) as error:
+            batch.failed[submission.name] = str(error)
         finally:
             boxes.put(box)
 
@@ -266,7 +267,7 @@ def _grade_submission(
     batch: Batch, submission: Submission, programs: dict[Paper, GradingSetup], box: Sandbox
 ) -> None:
     """Grades one submission, or reuses its saved result if no input has changed."""
-    released = batch.out / f"{submission.name}.json"
+    released = batch.out / f"{submission.stem}.json"
     withheld = batch.out / review.WITHHELD / released.name
     current = _digest(submission, batch.course, programs, box)
     grades = _saved_grades(released, current, batch.course) or _saved_grades(
@@ -287,7 +288,8 @@ def _grade_submission(
     if batch.review.withholding(submission.name):
         file, other = withheld, released
     for upload in submission.more:  # an earlier run may have graded each upload separately
-        (batch.out / f"{upload.name}.json").unlink(missing_ok=True)
+        with suppress(OSError):  # there is no such file, or the name is too long for a file
+            (batch.out / f"{upload.name}.json").unlink()
     for grade in grades:
         if grade.page:
             write_if_changed(_page(file, grade.exercise), grade.page)

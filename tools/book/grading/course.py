@@ -167,19 +167,21 @@ def load(
     submitted_at: dict[str, datetime] | None = None,
     due: datetime | None = None,
     worksheet: Path | None = None,
+    extended_to: datetime | None = None,
 ) -> Course:
     """Reads a course file. A Refusal names the file, the key and the remedy.
 
     `submitted_at` has the submission times from a platform, and replaces the course's table of
-    times. `due` is the platform's deadline, for a course that sets only `late_loss`. `worksheet`
-    supplies the times if the course names no table."""
+    times. `due` is the platform's deadline, for a course that sets only `late_loss`, and
+    `extended_to` is the student's extension there. `worksheet` supplies extensions, and also the
+    times if the course names no table."""
     data = _read(file)
     if due and "late_loss" in data:
         data.setdefault("due", due)
     submission_times = (
         _times(file, data, worksheet)
         if submitted_at is None
-        else times.from_platform(submitted_at, _zone(file, data))
+        else times.from_platform(submitted_at, _zone(file, data), extended_to)
     )
     unvaried = (f"{model.EVENING}/", f"{milestones.KIND}/")
     if data.get("seed") and not all(t["id"].startswith(unvaried) for t in data["exercise"]):
@@ -335,8 +337,10 @@ def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> T
     deadlines = _deadlines(data)
     table = file.parent / data["times"] if "times" in data else worksheet if deadlines else None
     if table:
-        only_late = data.get("times_only_late", False)
-        return times.load(saved.in_any_case(table), _zone(file, data), deadlines, only_late)
+        zone, only_late = _zone(file, data), data.get("times_only_late", False)
+        found = times.load(saved.in_any_case(table), zone, deadlines, only_late)
+        granted = times.extensions(worksheet, zone) if worksheet and "times" in data else ()
+        return replace(found, extensions=found.extensions + granted)
     if deadlines:
         raise Refusal(
             f"{shown(file)}: `due` needs `times`",

@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from dataclasses import replace
 from datetime import datetime
 from pathlib import Path
+from typing import Any
 
 from book.common import sources, terminal
 from book.common.paths import ROOT, shown
@@ -109,8 +110,9 @@ def _make_private(folder: Path, exceptions: tuple[Path, ...]) -> None:
 def grade_submission(root: Path = AUTOGRADER_DIR) -> None:
     """Grades a submission into results/results.json. The file is updated before each exercise, and
     grading stops before Gradescope's timeout."""
-    submitted_at, due = _times(root / "submission_metadata.json")
-    course = courses.load(root / COURSE, {SUBMISSION: submitted_at} if submitted_at else {}, due)
+    submitted_at, due, extended_to = _times(root / "submission_metadata.json")
+    times = {SUBMISSION: submitted_at} if submitted_at else {}
+    course = courses.load(root / COURSE, times, due, extended_to=extended_to)
     submission = Submission(SUBMISSION, root / SUBMISSION)
     results = root / "results" / "results.json"
     if problem := _unknown(submission, course):
@@ -184,17 +186,21 @@ def _unknown(submission: Submission, course: Course) -> str:
     )
 
 
-def _times(file: Path) -> tuple[datetime | None, datetime | None]:
-    """Returns the submission time and the deadline, each if Gradescope supplies it."""
+def _times(file: Path) -> tuple[datetime | None, datetime | None, datetime | None]:
+    """Returns the submission time, the assignment's deadline and the end of an extension, each if
+    Gradescope supplies it. For a group, the member with the longest extension counts."""
     try:
         metadata = json.loads(file.read_text(encoding="utf-8"))
     except FileNotFoundError:
-        return None, None
-    submitted_at, due = (
-        metadata.get("created_at"),
-        (metadata.get("assignment") or {}).get("due_date"),
-    )
-    return (
-        datetime.fromisoformat(submitted_at) if submitted_at else None,
-        datetime.fromisoformat(due) if due else None,
-    )
+        return None, None, None
+    submitted_at, due = metadata.get("created_at"), _due_date(metadata)
+    # A student without an extension has the assignment's date, which must not override `due` in the
+    # course file.
+    personal = filter(None, map(_due_date, metadata.get("users") or ()))
+    extended_to = max((each for each in personal if each != due), default=None)
+    return datetime.fromisoformat(submitted_at) if submitted_at else None, due, extended_to
+
+
+def _due_date(metadata: dict[str, Any]) -> datetime | None:
+    text = (metadata.get("assignment") or {}).get("due_date")
+    return datetime.fromisoformat(text) if text else None

@@ -88,6 +88,11 @@ def write(
         f"{subject} in {shown(directory)}, without {'solutions' if several else 'its solution'}."
     )
     terminal.line(f"Students should start with {typed(directory / 'README.md')}.")
+    if not any((directory / PAGES).rglob("core.wasm")):
+        terminal.line(
+            "Clusters in the pages play as recordings, which show terms instead of values. For "
+            "live clusters, run ./book read once, and then write the handout again."
+        )
     if not (directory / workflow.WORKFLOW_FILE).exists():
         terminal.line(
             "No GitHub workflow was included, because this copy of the book was not cloned from "

@@ -8,6 +8,7 @@ from dataclasses import replace
 from datetime import datetime
 
 from book.exercises.grades import plain
+from book.grading import people
 from book.grading.course import Course, Sheet
 from book.grading.people import Person
 from book.grading.review import Concern
@@ -53,12 +54,18 @@ def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
 
 def _row_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
     rows, shared = [row for row in times.rows_of(name) if row.readings], False
+    deadlines = [times.deadline(name, due) for due in deadlines]
+    if any(_is_late(times, row, deadlines) for row in rows):
+        yield from _extension_concerns(times, name)
     for row in rows:
         if others := [other for other in times.owners(row) if other != name]:
             problem = f"the row {row.label} in {times.table} also matches {', '.join(others)}"
             remedy = "write the folder's full name there, or use Moodle's worksheet as `times`"
             shared = True
             yield Concern(name, problem, remedy)
+        elif not times.earlier and _has_other_name(row, name):
+            problem = f"has another name than {row.label} in {times.table}"
+            yield Concern(name, problem, "use the table of this assignment, or rename the folder")
         elif any(
             len({times.days(submitted, due) for submitted in row.readings}) > 1 for due in deadlines
         ):
@@ -73,6 +80,27 @@ def _row_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Ite
     ):
         problem = f"has {len(rows)} rows in {times.table}, of which the latest counts"
         yield Concern(name, problem, "remove any row of another student", withholds=False)
+
+
+def _has_other_name(row: Row, name: str) -> bool:
+    """Whether only the participant ID links the row to the submission, and the names differ."""
+    student = people.identify(name)
+    return bool(student.participant and row.person.participant) and people.differ(
+        student, row.person
+    )
+
+
+def _extension_concerns(times: Times, name: str) -> Iterator[Concern]:
+    """Concerns about a late submission whose extension could not be applied."""
+    for extension in times.extensions_of(name):
+        if not extension.until:
+            problem = f"is late, but has an extension without an exact time: `{extension.text}`"
+            yield Concern(name, problem, f"write a date with a time of day, and {SET_ZONE}")
+        elif not times.is_certain(extension):
+            problem = (
+                f"is late, and the extension of {extension.row.label} matches several students"
+            )
+            yield Concern(name, problem, "write the folder's full name in that row")
 
 
 def _earlier_concerns(sheet: Sheet, name: str) -> Iterator[Concern]:

@@ -9,6 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from book.common.saved import printable
 from book.exercises import judge
 from book.exercises.grades import Grade
 from book.exercises.model import Exercise
@@ -215,4 +216,5 @@ def _grade(
     exercise: Exercise = item.exercise
     name = f"{exercise.id}: {exercise.title}" + (" (hidden tests)" if paper.hidden else "")
     max_points = item.max_points(paper)
+    feedback = printable(feedback)
     return Grade(exercise, name, passed, started, feedback, seconds, paper.hidden, max_points, part)

@@ -6,6 +6,7 @@ import re
 import unicodedata
 from collections.abc import Iterable
 from dataclasses import dataclass
+from itertools import filterfalse
 
 from book.grading import archives
 
@@ -66,5 +67,11 @@ def differ(one: Person, other: Person) -> bool:
 
 
 def _words(person: Person) -> set[str]:
-    letters = unicodedata.normalize("NFKD", " ".join(person.names))
-    return set(re.findall("[a-z]+", letters.encode("ascii", "ignore").decode()))
+    """The words of the names, in any script and without accents. Each name also counts as one word,
+    because a Chinese name may be written with or without a space."""
+    found = set()
+    for name in person.names - person.addresses:
+        letters = unicodedata.normalize("NFKD", name)
+        words = re.findall(r"[^\W\d_]+", "".join(filterfalse(unicodedata.combining, letters)))
+        found |= {*words, "".join(words)}
+    return found - {""}

@@ -27,6 +27,8 @@ variants = 2
 # late_loss = 20
 """
 COMBINED = "course.toml"
+# Most lines of these predictions can be filled in by drawing bars or by repeating one value.
+WITHOUT_PARTIAL_CREDIT = ("majorities/bars-and-blanks", "changing-the-members/who-counts-whom")
 POINTS_PER_HOUR = 60  # of a milestone; about what an hour of the chapters' exercises earns
 POINTS_PER_ANSWERED_HOUR = 20  # of a milestone that the tutorial's public solution passes
 PROJECT_RULES = "minutes = 40  # the autograder timeout to set in Gradescope\n"
@@ -126,7 +128,7 @@ def _text(
 def _table(exercise: Exercise) -> str:
     text = f'\n[[exercise]]  # {exercise.kind}, {exercise.minutes} minutes\nid = "{exercise.id}"\n'
     if exercise.kind != milestones.KIND:
-        return text
+        return text + "partial = false\n" * (exercise.id in WITHOUT_PARTIAL_CREDIT)
     milestone = milestones.find(exercise.id)
     is_answered = milestone.name in map(steps.milestone, steps.all_steps())
     points = milestone.hours * (POINTS_PER_ANSWERED_HOUR if is_answered else POINTS_PER_HOUR)

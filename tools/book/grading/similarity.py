@@ -52,7 +52,7 @@ def _folders(
         # An unreadable answer is left out; its grade already gives the reason.
         with copies.opened(submission) as work:
             for exercise in exercises:
-                yield from _answers(exercise, submission.name, work)
+                yield from _answers(exercise, submission.stem, work)
 
 
 def _projects(found: list[Submission]) -> Iterator[tuple[str, dict[str, str]]]:
@@ -67,7 +67,7 @@ def _projects(found: list[Submission]) -> Iterator[tuple[str, dict[str, str]]]:
             for project in node_sources.find(work)[:1]:
                 texts = {p: d.decode(errors="replace") for p, d in project.files.items()}
                 sources = {path: text for path, text in texts.items() if "\0" not in text}
-                yield f"{KIND}/{ANSWERS}/{submission.name}", sources
+                yield f"{KIND}/{ANSWERS}/{submission.stem}", sources
 
 
 def _answers(exercise: Exercise, name: str, work: Work) -> Iterator[tuple[str, dict[str, str]]]:

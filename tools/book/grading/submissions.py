@@ -12,6 +12,7 @@ from pathlib import Path
 
 from book.common.paths import shown
 from book.common.refusal import Refusal
+from book.common.saved import printable
 from book.exercises import migration, workspace
 from book.exercises.model import Exercise
 from book.grading import archives, handed_in, people
@@ -20,6 +21,9 @@ from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
 from weave.digests import digest
 
 PRACTICE = "practice"
+MAX_STEM_BYTES = (
+    180  # a file's name may have 255 bytes, including the suffixes that the grader adds
+)
 MAX_OUTER_FOLDERS = 4  # the maximum number of outer folders around the work
 # Canvas and Blackboard put all uploads into one folder, with a prefix for each student. Canvas
 # appends a number to a resubmitted file, and Blackboard adds a receipt named after the prefix.
@@ -40,6 +44,14 @@ class Submission:
     def uploads(self) -> tuple[Path, ...]:
         return (self.path, *self.more)
 
+    @property
+    def stem(self) -> str:
+        """The name for the student's output files. A long name is cut, and ends with its digest."""
+        encoded = self.name.encode()
+        if len(encoded) <= MAX_STEM_BYTES:
+            return self.name
+        return f"{encoded[: MAX_STEM_BYTES - 9].decode(errors='ignore')}-{digest(self.name)[:8]}"
+
     @contextmanager
     def opened(self, scratch: Path, exercises: list[Exercise]) -> Iterator[Path | None]:
         """Yields the folder that contains the exercises, or None if there is no exercise."""
@@ -59,7 +71,7 @@ class Submission:
         for upload in self.uploads:
             for path in sorted(upload.rglob("*")) if upload.is_dir() else [upload]:
                 if path.is_symlink() and path != upload:
-                    content = f"link {path.readlink()}"
+                    content = printable(f"link {path.readlink()}")
                 elif path.is_file() and path.stat().st_size <= (
                     MAX_TOTAL_BYTES if is_archive(path) else MAX_FILE_BYTES
                 ):
@@ -104,7 +116,8 @@ def _by_student(directory: Path) -> list[list[Path]]:
     """Groups the entries by participant ID, or else by name. A loose file joins the archive with
     the same prefix. Folders and archives come first."""
     paths = [path for path in sorted(directory.iterdir()) if not is_junk_file(path.name)]
-    owners = {it[1]: _name(path) for path in paths if _is_upload(path) and (it := _prefixed(path))}
+    uploads = filter(_is_upload, paths)
+    owners = {printable(it[1]): _name(path) for path in uploads if (it := _prefixed(path))}
     groups: dict[tuple[str, str], list[Path]] = {}
     for path in paths:
         participant = people.identify(path.name).participant
@@ -125,11 +138,11 @@ def original_name(path: Path) -> str:
 
 
 def _name(path: Path) -> str:
-    name = unicodedata.normalize("NFC", path.name)
+    name = printable(unicodedata.normalize("NFC", path.name))
     if _is_upload(path):
         return name if path.is_dir() else archives.SUFFIX.sub("", name)
     found = _prefixed(path)
-    return found[1] if found else re.sub(r"(?i)(\.tar)?\.\w+$", "", name)
+    return printable(found[1]) if found else re.sub(r"(?i)(\.tar)?\.\w+$", "", name)
 
 
 def _is_upload(path: Path) -> bool:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import re
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime, timedelta, tzinfo
 from pathlib import Path
@@ -18,6 +20,9 @@ ALIASES = ("full name", "email address")  # worksheet columns that also identify
 REMEDY = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 NO_ZONE = "names no time zone"
+# A student's own deadline is in one of these columns, or in the status of Moodle's worksheet.
+DUE_COLUMNS = ("due", "due date", "extension", "extension due date")
+GRANTED = re.compile(r"(?i)extension(?: granted until)?:?\s*(.*?)(?: - |$)", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -35,6 +40,15 @@ class Row:
 
 
 @dataclass(frozen=True)
+class Extension:
+    """A student's own deadline. `until` is None if `text` does not state an exact time."""
+
+    row: Row
+    text: str
+    until: datetime | None
+
+
+@dataclass(frozen=True)
 class Times:
     """A table of submission times. `students` maps a submission name to a person for every student
     in the class, so that a row that matches several students can be detected."""
@@ -46,6 +60,7 @@ class Times:
     earlier: bool = False
     table: str = ""
     students: dict[str, Person] = field(default_factory=dict)
+    extensions: tuple[Extension, ...] = ()
 
     def as_earlier(self) -> Times:
         return replace(self, earlier=True)
@@ -69,14 +84,30 @@ class Times:
         return certain or list(found)
 
     def rows_of(self, name: str) -> list[Row]:
+        return [row for row in self.rows if self._refers_to(row, name)]
+
+    def extensions_of(self, name: str) -> list[Extension]:
+        return [each for each in self.extensions if self._refers_to(each.row, name)]
+
+    def _refers_to(self, row: Row, name: str) -> bool:
         student = self.students.get(name) or people.identify(name)
-        rows = [row for row in self.rows if self.matches(row, student)]
-        return [row for row in rows if name not in self.students or name in self.owners(row)]
+        return self.matches(row, student) and (
+            name not in self.students or name in self.owners(row)
+        )
+
+    def is_certain(self, extension: Extension) -> bool:
+        """Whether the extension has an exact time, and can be meant for only one student."""
+        return bool(extension.until) and len(self.owners(extension.row)) < 2
+
+    def deadline(self, name: str, due: datetime) -> datetime:
+        """Returns the student's deadline. An extension never makes a deadline earlier."""
+        certain = filter(self.is_certain, self.extensions_of(name))
+        return max([due, *(each.until for each in certain if each.until)])
 
     def days_late(self, name: str, due: datetime | None) -> int:
         """Returns a student's late days. If the student has several rows, the latest counts."""
         submitted_at = [row.readings[0] for row in self.rows_of(name) if row.readings]
-        return self.days(max(submitted_at), due) if submitted_at and due else 0
+        return self.days(max(submitted_at), self.deadline(name, due)) if submitted_at and due else 0
 
     def days(self, submitted_at: datetime, due: datetime) -> int:
         """Returns the days that have begun since `due`, allowing for daylight saving time."""
@@ -93,12 +124,13 @@ class Times:
         return max(1, -(-late // DAY))
 
 
-def from_platform(submitted_at: dict[str, datetime], zone: tzinfo | None) -> Times:
-    """The times that a platform has supplied."""
-    return Times(
-        tuple(Row(name, people.identify(name), (time,)) for name, time in submitted_at.items()),
-        zone,
-    )
+def from_platform(
+    submitted_at: dict[str, datetime], zone: tzinfo | None, extended_to: datetime | None = None
+) -> Times:
+    """The times that a platform has supplied. `extended_to` applies to all of these students."""
+    rows = tuple(Row(name, people.identify(name), (time,)) for name, time in submitted_at.items())
+    granted = tuple(Extension(row, str(extended_to), extended_to) for row in rows if extended_to)
+    return Times(rows, zone, extensions=granted)
 
 
 def load(
@@ -123,9 +155,7 @@ def load(
         label, text = cells.get(student_column, ""), cells.get(time_column, "")
         if names[-1] == time_column:  # a time with commas that was typed without quotes
             text = " ".join([text, *line[len(names) :]]).strip()
-        person = people.identify(label)
-        aliases = {people.plain(cells.get(name, "")) for name in ALIASES} - {""}
-        person = replace(person, names=person.names | aliases)
+        person = _person(label, cells)
         if text in ("", "-"):
             rows.append(Row(label, person))
             continue
@@ -137,7 +167,36 @@ def load(
                 "write it as 2026-11-02 21:30, or spell out the month",
             ) from None
         rows.append(Row(label, person, *_readings(moment, zone, deadlines)))
-    return Times(tuple(rows), zone, only_late, table=shown(table))
+    granted = extensions(table, zone)
+    return Times(tuple(rows), zone, only_late, table=shown(table), extensions=granted)
+
+
+def extensions(table: Path, zone: tzinfo | None) -> tuple[Extension, ...]:
+    """Reads the students' own deadlines from a teacher's table, or from Moodle's worksheet."""
+    head, lines = spreadsheets.read(table, [STUDENT_COLUMNS, TIME_COLUMNS])
+    found = []
+    for line in lines:
+        cells = dict(zip(map(spreadsheets.heading, head), map(str.strip, line)))
+        label = next((cells[name] for name in STUDENT_COLUMNS if name in cells), "")
+        texts = [cells[name] for name in DUE_COLUMNS if cells.get(name, "") not in ("", "-")]
+        for text in (*texts, *GRANTED.findall(cells.get("status", ""))):
+            found.append(Extension(Row(label, _person(label, cells)), text, _exact(text, zone)))
+    return tuple(found)
+
+
+def _exact(text: str, zone: tzinfo | None) -> datetime | None:
+    """Returns the instant that `text` states, or None if it lacks the time of day or a zone."""
+    with suppress(ValueError):
+        moment = dates.parse(text, zone)
+        if not moment.date_only and (moment.time.tzinfo or zone):
+            return moment.time.replace(tzinfo=moment.time.tzinfo or zone)
+    return None
+
+
+def _person(label: str, cells: dict[str, str]) -> Person:
+    person = people.identify(label)
+    aliases = {people.plain(cells.get(name, "")) for name in ALIASES} - {""}
+    return replace(person, names=person.names | aliases)
 
 
 def _readings(

@@ -21,14 +21,14 @@ from book.grading.people import Person
 from book.grading.review import Concern
 
 ID, GRADE, MAX_GRADE, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
-NAME, STATUS = "full name", "status"
+NAME, STATUS, GROUP = "full name", "status", "group"
 # Columns that do not identify a student. A folder may be named after a cell of any other column.
 NON_IDENTIFYING = (
     GRADE,
     MAX_GRADE,
     FEEDBACK,
     STATUS,
-    "group",
+    GROUP,
     "grade can be changed",
     "online text",
 )
@@ -61,7 +61,10 @@ class Worksheet:
         matches = {name: self._matching_rows(name) for name in names}
         for name, rows in matches.items():
             competing = [other for other in names if other != name and {*rows} & {*matches[other]}]
-            if not rows:
+            if self._is_group(name):
+                problem = "is a group's submission, which the grader cannot assign to its members"
+                yield Concern(name, problem, "enter the provisional points for each member by hand")
+            elif not rows:
                 yield Concern(name, "matches no student in the Moodle worksheet", RENAME)
             elif len(rows) > 1:
                 labels = ", ".join(map(self._label, rows[:5]))
@@ -113,11 +116,26 @@ class Worksheet:
 
     def _matching_rows(self, name: str) -> list[int]:
         student = people.identify(name)
-        return [at for at, person in enumerate(self._persons) if person.may_be(student)]
+        rows = [at for at, person in enumerate(self._persons) if person.may_be(student)]
+        return [] if self._is_group(name) else rows
+
+    def _is_group(self, name: str) -> bool:
+        """Whether Moodle has named the folder after a group. The ID in such a name is the group's,
+        and may equal the participant ID of any student."""
+        student = people.identify(name)
+        return bool(student.participant) and not student.names.isdisjoint(self._groups)
+
+    @cached_property
+    def _groups(self) -> set[str]:
+        return {people.plain(self._cell(at, GROUP)) for at in range(len(self.rows))}
 
     def _has_other_name(self, name: str, at: int) -> bool:
-        student, listed = people.identify(name), self._cell(at, NAME)
-        return bool(student.participant) and people.differ(student, people.identify(listed))
+        """Whether the folder has the participant ID of row `at`, but another student's name."""
+        student, listed = people.identify(name), people.identify(self._cell(at, NAME))
+        owners = [row for row, person in enumerate(self._persons) if person.names & student.names]
+        return bool(student.participant) and (
+            people.differ(student, listed) or (bool(owners) and at not in owners)
+        )
 
     def _cell(self, at: int, column: str) -> str:
         return self.rows[at][self.columns[column]].strip() if column in self.columns else ""

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from book.common import sources, spreadsheets, terminal
+from book.common import saved, sources, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import workspace
@@ -68,10 +68,11 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
             result = _result(submission, assignment, reports, box, step, to_review)
             reason = to_review.withholding_reason(name)
             step.note = "withheld" if reason else f"{result.row[2]} of {POINTS}"
-        file, other = reports / f"{name}.txt", reports / review.WITHHELD / f"{name}.txt"
+        file = reports / f"{submission.stem}.txt"
+        other = reports / review.WITHHELD / file.name
         if reason:
             file, other = other, file
-        write_if_changed(file, result.text)
+        write_if_changed(file, saved.printable(result.text))
         other.unlink(missing_ok=True)
         provisional[name] = float(result.row[2])
         rows.append([name, *(["", "", "", str(POINTS), "", "", reason] if reason else result.row)])
@@ -91,7 +92,7 @@ def _result(
     to_review: Review,
 ) -> Result:
     """Grades the submission, or returns the cached result if its inputs are unchanged."""
-    cache_file = reports / CACHE / f"{submission.name}.json"
+    cache_file = reports / CACHE / f"{submission.stem}.json"
     tree = building.BUILD_DIR / digest(str(cache_file.resolve()))[:10]
     try:
         student_tree = _tree(submission, assignment, to_review)
