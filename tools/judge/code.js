@@ -268,7 +268,7 @@ function checkInvariant(invariant, answer, hide = (name) => name) {
   const others = linesOf(answer).filter((text) => !/^\s*(#|broken invariant:)/i.test(text));
   const line = afterColon ?? others.join(" ");
   const given = line.replace(/^[^\w]+|[^\w]+$/g, "").toUpperCase(); // quotes, or a full stop
-  if (hide(given).toUpperCase() === invariant.toUpperCase())
+  if (hide(given.toLowerCase()) === invariant.toLowerCase())
     return part(_("the invariant is named"), true);
   const why = given
     ? _("{given} is not the first invariant that the bug violates", { given })

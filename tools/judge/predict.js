@@ -12,8 +12,17 @@ const numbered = (text) =>
   linesOf(text)
     .map((line, at) => ({ at, line: line.trim().split(/\s+/).join(" ") }))
     .filter(({ line }) => line && !line.startsWith("#"));
-/** A line as it is compared: spaces next to a comma do not count. */
-const comparable = (line) => line.replace(/ ?, ?/g, ",");
+/** Punctuation from input methods and word processors that NFKC does not turn into ASCII. */
+const TYPED = { ",": "、", '"': "“”„「」", "'": "‘’", "-": "–—−", "[": "【", "]": "】", ">": "》" };
+const ascii = (sign) => Object.keys(TYPED).find((plain) => TYPED[plain].includes(sign)) ?? sign;
+
+/** A line as it is compared. Letter case, character width and spaces next to punctuation vanish. */
+const comparable = (line) =>
+  line
+    .normalize("NFKC")
+    .toLowerCase()
+    .replace(/ ?\p{Cf}+$|\p{Cf}/gu, "")
+    .replace(/ ?([^\p{L}\p{N} ]) ?/gu, (all, sign) => ascii(sign));
 const answers = (text) => numbered(text).map(({ line }) => comparable(line));
 
 /** A text that `predict` can compare with, and nobody can read. */
@@ -35,14 +44,38 @@ function matches(wanted, given) {
   return ways.reduce((one, other) => (count(other) > count(one) ? other : one));
 }
 
-/** Says which of the later lines are right, with consecutive numbers as a range: "2–4, 7". */
-function laterLines(numbers) {
+/** Lists line numbers, with consecutive numbers as a range: "2–4, 7". */
+function asRanges(numbers) {
   const firsts = numbers.filter((number) => !numbers.includes(number - 1));
   const lasts = numbers.filter((number) => !numbers.includes(number + 1));
   const ranges = firsts.map((first, i) => (first < lasts[i] ? `${first}–${lasts[i]}` : `${first}`));
-  return ngettext("line {lines} is right", "lines {lines} are right", numbers.length, {
-    lines: listed(ranges),
-  });
+  return { lines: listed(ranges) };
+}
+
+/** Names the wrong lines among those after the first mistake, or says that all are right. */
+function laterLines(later) {
+  const numbers = (test) => later.filter(test).map(({ at }) => at + 1);
+  const blank = numbers(({ isRight, line }) => !isRight && line.includes("__"));
+  const wrong = numbers(({ isRight, line }) => !isRight && !line.includes("__"));
+  const right = blank.length || wrong.length ? [] : numbers(() => true);
+  return [
+    wrong.length &&
+      ngettext(
+        "line {lines} is also wrong",
+        "lines {lines} are also wrong",
+        wrong.length,
+        asRanges(wrong),
+      ),
+    blank.length &&
+      ngettext(
+        "line {lines} still has a blank",
+        "lines {lines} still have blanks",
+        blank.length,
+        asRanges(blank),
+      ),
+    right.length &&
+      ngettext("line {lines} is right", "lines {lines} are right", right.length, asRanges(right)),
+  ].filter(Boolean);
 }
 
 /**
@@ -82,8 +115,8 @@ export function predict({ says, whose }, files, hide = (line) => line) {
   } else {
     message.push(_("line {line}: `{text}`: the output of {who} ends before this line", here));
   }
-  const later = matched.filter((index) => index > right).map((index) => places[index].at + 1);
-  if (later.length) message.push(laterLines(later));
+  const checked = places.map((place, index) => ({ ...place, isRight: matched.includes(index) }));
+  message.push(...laterLines(checked.slice(right + 1)));
   return {
     ...verdict([part(_("your prediction"), false, message)]),
     at: places[right]?.at,

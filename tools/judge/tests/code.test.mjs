@@ -137,17 +137,28 @@ test("a kill names each killed variant once, and no surviving variant", async ()
   assert.equal(parts["kills: it lies"], false); // graders count the parts by name
 });
 
-test("spaces next to the commas of a prediction do not count", () => {
+test("case, character width and spaces next to punctuation do not count in a prediction", () => {
   const passes = (says, answer) => predict({ says }, { "answer.txt": answer }).passed;
   assert.ok(passes("watcher 1: 4,4,5", "watcher 1: 4, 4 , 5"));
   assert.ok(passes("red, green", "red,green"));
-  assert.ok(!passes("watcher 1: 4,4,5", "watcher 1: 4 4 5"));
+  assert.ok(passes("too slow: nobody knows", "too slow:Nobody knows"));
+  assert.ok(passes("watcher 1: 4,4,5", "watcher　１：４，4、5\u200b"));
+  assert.ok(passes('1/12 [Entry "blue"] (id=2) x> -', "1 / 12 【entry “blue”】（id = 2） X 》 —"));
+  for (const wrong of ["4 4 5", "44,5", "4,4,5,", "4.4.5", "4,4,-5"])
+    assert.ok(!passes("4,4,5", wrong), wrong);
+  assert.ok(!passes("notes: 1 2", "notes: 12"));
 });
 
-test("a wrong prediction lists the later lines that are right, numbered as in the file", () => {
+test("a wrong prediction names every wrong line, numbered as in the file", () => {
   const exercise = { says: "a\nb\nc\nd\ne\nf\n", whose: "the program" };
   const last = (answer) => predict(exercise, { "answer.txt": answer }).lines.at(-1).trim();
-  assert.equal(last("# mine\nx\nb\nc\nd\nx\nf\n"), "lines 3–5, 7 are right");
+  assert.equal(last("# mine\nx\nb\nc\nd\nx\nf\n"), "line 6 is also wrong");
+  assert.equal(last("x\nb\nc\nd\ne\nf\n"), "lines 2–6 are right");
+  assert.deepEqual(predict(exercise, { "answer.txt": "x\nx\nx\n__\ne\nx\n" }).lines.slice(1), [
+    "    line 1: `x`: the program prints something else",
+    "    lines 2–3, 6 are also wrong",
+    "    line 4 still has a blank",
+  ]);
   assert.equal(last("a\nx\nf\n"), "line 3 is right");
   assert.equal(last("a\nx, y\n"), "line 2: `x, y`: the program prints something else");
 });
