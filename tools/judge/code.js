@@ -2,9 +2,9 @@
 // tests.
 //
 // `exercise` is {runs, invariant, scenario, wrong, strict, starter}. `runs` is "tests" or
-// "scenario", and `scenario` is the scenario's text. `invariant` is the invariant that a Hunt's
-// answer must name. `wrong` names the mutants that the reader's test must kill, and with `strict`
-// each mutant is scored separately. `starter` has the original files.
+// "scenario", and `scenario` is the scenario's text. `invariant` lists, one per line, the
+// invariants that a Hunt's answer may name. `wrong` names the mutants that the reader's test must
+// kill, and with `strict` each mutant is scored separately. `starter` has the original files.
 //
 // `world` is the environment: the page or the terminal. build(name) builds the program with a
 // mutant, or the correct code if the name is "", and returns {said, program}, without a program
@@ -261,17 +261,19 @@ function buildError(title, output, world) {
   ]);
 }
 
-/** Checks that a Hunt's answer names the invariant that the bug violates. */
-function checkInvariant(invariant, answer, hide = (name) => name) {
+/** Checks that a Hunt's answer names an invariant, and only invariants that the bug violates. */
+function checkInvariant(accepted, typed, hide = (name) => name) {
+  const answer = typed.normalize("NFKC");
   // The name may follow the starter's colon, have a line of its own, or replace the whole file.
   const afterColon = /^\s*broken invariant:(.*\w.*)$/im.exec(answer)?.[1];
   const others = linesOf(answer).filter((text) => !/^\s*(#|broken invariant:)/i.test(text));
   const line = afterColon ?? others.join(" ");
-  const given = line.replace(/^[^\w]+|[^\w]+$/g, "").toUpperCase(); // quotes, or a full stop
-  if (hide(given.toLowerCase()) === invariant.toLowerCase())
-    return part(_("the invariant is named"), true);
-  const why = given
-    ? _("{given} is not the first invariant that the bug violates", { given })
+  const bare = line.replace(/^[^\w]+|[^\w]+$/g, ""); // quotes, or a full stop
+  const isAccepted = (name) => linesOf(accepted.toLowerCase()).includes(hide(name.toLowerCase()));
+  const wrong = (line.match(/\bINV-\w+-\d+\b/gi) ?? [bare]).find((name) => !isAccepted(name));
+  if (wrong === undefined) return part(_("the invariant is named"), true);
+  const why = wrong
+    ? _("{given} is not an invariant that the bug violates", { given: wrong.toUpperCase() })
     : _(
         "the code is correct; now name the invariant that the bug violated, after the colon in answer.txt",
       );

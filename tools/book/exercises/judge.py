@@ -143,7 +143,7 @@ def _told(
     return {
         "runs": "scenario" if plays else "tests",
         "wrong": [mutant.name for mutant in wrong],
-        "invariant": exercise.invariant if exercise.kind == "hunt" and not only else "",
+        "invariant": "" if only else exercise.accepted_invariants,
         "only": only,
         "scenario": exercise.text(SCENARIO) if plays else "",
         "strict": strict,

@@ -232,7 +232,10 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
             "The book's solution passes." if shown_before else f"Solved: {exercise.title}",
             "bold green",
         )
+        _explain(exercise)
         _invariant(exercise.invariant)
+        if exercise.also_breaks:
+            terminal.line(f"The bug also breaks {', '.join(exercise.also_breaks)}.", "cyan")
         if exercise.step:
             _after_step(exercise)
             return
@@ -250,12 +253,18 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     if untouched:
         why = "" if exercise.kind == "hunt" else f" {exercise.why_it_fails}"  # it names the bug
         terminal.line(f"You have not changed the starter yet.{why}")
-    if exercise.kind != "hunt":
+    # A Hunt asks for the invariant, and a Kill's invariant need not concern the survivors.
+    if exercise.kind not in ("hunt", "kill"):
         _invariant(broken_invariant(exercise, verdict))
     fixed = exercise.kind == "hunt" and verdict.ran and not verdict.failed
     edit = "answer.txt" if fixed else next(iter(workspace.starter(exercise)))
     terminal.line(f"Next: edit {shown(exercise.workspace / edit)}, then ./book check {exercise.id}")
     terminal.line(f"Stuck? ./book hint {exercise.id}")
+
+
+def _explain(exercise: Exercise) -> None:
+    if exercise.explanation:
+        terminal.line("Why: " + " ".join(exercise.explanation).replace("``", "`"))
 
 
 def _after_step(exercise: Exercise) -> None:
@@ -436,6 +445,9 @@ def solution(exercise: Exercise, print_only: bool) -> None:
         for path, text in right.items():
             terminal.line(f"--- {path}", "bold")
             terminal.line(text.rstrip())
+        if exercise.explanation:
+            terminal.line("--- explanation", "bold")
+            _explain(exercise)
         return
     if exercise.step:
         right = step_files.solved(exercise)
@@ -451,6 +463,7 @@ def solution(exercise: Exercise, print_only: bool) -> None:
     progress.record_solution_shown(exercise)
     for path in right:
         terminal.line(f"The solution is in {shown(exercise.workspace / path)}.")
+    _explain(exercise)
     terminal.line(f"Run it with ./book check {exercise.id}.")
     if exercise.step:
         step_files.record_bases()

@@ -61,7 +61,7 @@ KEYS = {
     "fails_with": str,
     "why_it_fails": str,
 }
-OPTIONAL_KEYS = ("chapter",)
+OPTIONAL_KEYS = ("chapter", "explanation", "also_breaks")
 # A step belongs to no stage and no chapter.
 STEP_KEYS = {"step": int, "runs": int} | {
     key: kind for key, kind in KEYS.items() if key not in ("stage", "invariant")
@@ -140,6 +140,13 @@ class Exercise:
     step: int = 0  # from 1 in the tutorial, and 0 elsewhere
     runs: int = 0  # the number of random schedules that a step must pass
     shown: tuple[Run, ...] = ()
+    explanation: tuple[str, ...] = ()  # the texts that say why a Predict's or Hunt's answer is right
+    also_breaks: tuple[str, ...] = ()  # the other invariants that a Hunt's bug violates
+
+    @property
+    def accepted_invariants(self) -> str:
+        """The names that a Hunt's answer may give, one per line. Empty for the other kinds."""
+        return "\n".join((self.invariant, *self.also_breaks)) if self.kind == "hunt" else ""
 
     @property
     def plays(self) -> bool:
@@ -258,7 +265,26 @@ def load(path: Path) -> Exercise:
         data.get("step", 0),
         data.get("runs", 0),
         tuple(Run(**t) for t in _tables(path, data, "run", ("name",), ("mutant",))),
+        tuple(map(story.load().plain, _explanation(path, data))),
+        _also_breaks(path, data),
     )
+
+
+def _explanation(path: Path, data: dict[str, Any]) -> list[str]:
+    by_default = {"predict": data["hints"][-1:], "hunt": [data["why_it_fails"], data["hints"][-1]]}
+    if "explanation" not in data:
+        return by_default.get(data["kind"], [])
+    if data["kind"] not in by_default or not isinstance(data["explanation"], str):
+        raise _bad(path, "explanation", "must be a text, in a predict or a hunt", "fix or remove it")
+    return [data["explanation"]]
+
+
+def _also_breaks(path: Path, data: dict[str, Any]) -> tuple[str, ...]:
+    names = data.get("also_breaks", [])
+    is_list = isinstance(names, list) and all(isinstance(name, str) for name in names)
+    if not is_list or (names and data["kind"] != "hunt"):
+        raise _bad(path, "also_breaks", "must be a list of names, in a hunt", "fix or remove it")
+    return tuple(names)
 
 
 def _chapter(path: Path, data: dict[str, Any]) -> str:

@@ -18,7 +18,7 @@ from weave.pages import rst
 from weave.trees import emit, symbol_index
 
 BRIEF = "BRIEF.txt"
-NAMING = """# When the tests pass, name the invariant that the bug broke first.
+NAMING = """# When the tests pass, name an invariant that the bug broke.
 # Write its name after the colon. The chapter lists the invariants.
 broken invariant:
 """

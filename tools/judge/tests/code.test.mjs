@@ -75,6 +75,16 @@ for (const answer of [
   });
 }
 
+test("a Hunt accepts each invariant that its bug violates, and no list with another", async () => {
+  const exercise = { ...hunt, invariant: "INV-LOG-1\nINV-READ_INDEX-2" };
+  const check = (names) =>
+    judge(exercise, { "answer.txt": `broken invariant：${names}` }, world({}));
+  for (const names of ["INV-LOG-1", "inv-read_index-2", "INV-LOG-1 and INV-READ_INDEX-2"])
+    assert.ok((await check(names)).passed, names);
+  for (const names of ["INV-LOG-12", "INV-LOG-1, INV-LOG-12"])
+    assert.match((await check(names)).lines[0], / INV-LOG-12 is not an invariant that the bug/);
+});
+
 test("a byte order mark before a correct answer is ignored", () => {
   const exercise = { says: "one\ntwo\n", whose: "the program" };
   assert.ok(predict(exercise, { "answer.txt": "\uFEFFone\ntwo\n" }).passed);

@@ -187,6 +187,10 @@ class Exercises(SphinxDirective):
             parts = getattr(self, "_" + exercise.kind)(exercise)
         except WeaveError as error:
             raise self.error(str(error)) from None
+        if exercise.explanation:  # panel.js shows a copy after a pass
+            what = f"exercise {exercise.path.name}: explanation"
+            texts = [plain(text, what).children for text in exercise.explanation]
+            parts.append(make("div", *(p for text in texts for p in text), class_="explanation"))
         last = _("``./book solution {id}`` puts it into your folder.", id=exercise.id)
         return [
             make(
@@ -245,7 +249,10 @@ class Exercises(SphinxDirective):
                 shown.append(self.say(_("These lines are missing from ``{file}``:", file=bug.file)))
             shown.append(self.code(bug.find.strip("\n")))
         broken = _("The broken invariant is :inv:`{name}`.", name=exercise.invariant)
-        return [*shown, self.say(broken)]
+        shown.append(self.say(broken))
+        if names := ", ".join(f":inv:`{name}`" for name in exercise.also_breaks):
+            shown.append(self.say(_("The bug also breaks {names}.", names=names)))
+        return shown
 
     def _kill(self, exercise):
         names = [

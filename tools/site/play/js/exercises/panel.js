@@ -199,6 +199,7 @@ export class Panel {
         ? _("The book's solution passes.")
         : _("Solved: {title}", { title: translated(this.exercise.title) });
     this.report.show(passed ? solved : joinSentences(_("Not yet."), untouched), verdict);
+    if (passed) this.report.explain(this.card.article.querySelector(".solution .explanation"));
     this.editor.mark(diagnostics);
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];

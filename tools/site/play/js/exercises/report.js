@@ -45,9 +45,11 @@ export class Report {
       this.said,
     );
     this.order = make("div", { hidden: true });
+    this.why = make("div", { class: "ex-why" });
     this.parts = [
       make("div", { class: "ex-now" }, this.outcome, this.busy),
       this.lines,
+      this.why,
       this.fold,
       this.order,
       this.heard,
@@ -71,6 +73,7 @@ export class Report {
   show(outcome, { lines = [], fold, said = "", diagnostics = [], order } = {}) {
     this.busy.hidden = true;
     this.outcome.textContent = outcome;
+    this.why.replaceChildren();
     const { from, to, count } = fold ?? { from: 0, to: 0 };
     const open = [...lines.slice(0, from), ...lines.slice(to), ...unnamed(diagnostics, lines)];
     this.lines.hidden = open.length === 0;
@@ -81,6 +84,11 @@ export class Report {
     this.#draw(order);
     this.heard.hidden = said === "";
     this.said.textContent = said;
+  }
+
+  /** Shows a copy of the solution's explanation, if there is one, until the next result. */
+  explain(explanation) {
+    this.why.replaceChildren(...(explanation?.cloneNode(true).children ?? []));
   }
 
   #coloured(lines) {
