@@ -331,7 +331,11 @@ int Scheduler::chooseRandom(int count) {
 }
 
 std::uint32_t Scheduler::roll(std::uint32_t limit) {
-  if (!isRunning()) return limit - 1;
+  if (!isRunning()) {
+    // A plain TEST gets pseudo-random numbers, which are the same in every process.
+    static std::uint64_t rolls = 0;
+    return static_cast<std::uint32_t>(mix(mix(++rolls)) % limit);
+  }
   return limit - 1 - static_cast<std::uint32_t>(chooseRandom(static_cast<int>(limit)));
 }
 

@@ -1,13 +1,13 @@
-// INV-SELECT-4: not in each order, but in one of them the second case wins.
+// INV-SELECT-4: a single select proves nothing, but each case must win one of many.
 TEST(Select, EitherMayWinATie) {
-  static int wins[2];
-  explore::explore([] {
+  int wins[2] = {0, 0};
+  for (int i = 0; i < 100; ++i) {
     const auto left = Channel<int>::make(1);
     const auto right = Channel<int>::make(1);
     left.send(1);
     right.send(1);
-    csp::select(recv(left, [] { ++wins[0]; }), recv(right, [] { ++wins[1]; }));
-  });
+    csp::select(recv(left, [&] { ++wins[0]; }), recv(right, [&] { ++wins[1]; }));
+  }
   EXPECT_GT(wins[0], 0);
   EXPECT_GT(wins[1], 0);
 }
