@@ -33,7 +33,7 @@ TEST_F(HungDisk, LeaderIsReplacedAlthoughTheOtherReplicasRead) {
            replica(1).status().leader == url(0);
   }));
 
-  disk.block("sync", ".wal");
+  disk.block("sync");
   EXPECT_TRUE(eventually([&] {
     std::ignore = replica(1).submit("hangs");
     return disk.isBlocking();

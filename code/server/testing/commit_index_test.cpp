@@ -1,8 +1,6 @@
 // Tests when a Server fsyncs a commit index that has arrived without entries.
 #include <gtest/gtest.h>
 
-#include <algorithm>
-
 #include "raft/confchange/entry.hpp"
 #include "server/testing/scripted_server_test.hpp"
 
@@ -30,17 +28,13 @@ class LoneCommitIndex : public ScriptedServer {
     start();
     entry.term = 1;
     entry.index = kIndex;
-    ASSERT_TRUE(eventually([&] {
-      receive({.type = MessageType::MsgApp,
-               .from = 3,
-               .term = 1,
-               .logTerm = 1,
-               .index = kSnapshotIndex,
-               .entries = {entry}});
-      return std::ranges::any_of(peer(3).takeMessages(), [](const raftpb::Message& m) {
-        return m.type == MessageType::MsgAppResp && m.index == kIndex;
-      });
-    }));
+    receive({.type = MessageType::MsgApp,
+             .from = 3,
+             .term = 1,
+             .logTerm = 1,
+             .index = kSnapshotIndex,
+             .entries = {entry}});
+    ASSERT_TRUE(eventually([&] { return server_->log().lastIndex() == kIndex; }));
     receive({.type = MessageType::MsgHeartbeat, .from = 3, .term = 1, .commit = kIndex});
     ASSERT_TRUE(eventually([&] { return server_->status().applied == kIndex; }));
   }

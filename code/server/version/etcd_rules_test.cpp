@@ -277,7 +277,7 @@ TEST_F(BesideAnEtcd, AChangeBesideAnUndecidedLearnerIsNotReplayed) {
 
 // Release 1.1.0 wrote these members: the voter 1 and the undecided learner 2.
 TEST_F(BesideAnEtcd, AnUndecidedLearnerOfRelease110WaitsForClusterVersion37) {
-  constexpr std::string_view kMembers =
+  std::string members =
       R"({"CurrentVersion":2,"Root":{"Children":{"0":{"Children":{"members":{"Children")"
       R"(:{"1":{"Children":{"attributes":{"Path":"/0/members/1/attributes","Value":"{\")"
       R"(clientURLs\":[],\"name\":\"\"}"},"raftAttributes":{"Path":"/0/members/1/raftAt)"
@@ -289,8 +289,10 @@ TEST_F(BesideAnEtcd, AnUndecidedLearnerOfRelease110WaitsForClusterVersion37) {
       R"(oved_members"},"version":{"Path":"/0/version","Value":"3.5.0"}},"Path":"/0"},")"
       R"(1":{"Children":{},"Path":"/1"}},"Path":"/"},"downgradeTarget":"0.0.0","raftetc)"
       R"(ds":[],"undecidedLearners":[2]})";
+  const std::string ownUrl = "unix:m1";
+  members.replace(members.find(ownUrl), ownUrl.size(), peer(1).url());
   Cluster none;
-  const raftpb::Snapshot snapshot{State(none, lines_).saveWith(kMembers),
+  const raftpb::Snapshot snapshot{State(none, lines_).saveWith(members),
                                   {{{1}, {2}}, kSnapshotIndex, 1}};
   disk_ = fs::MemoryDisk();
   ASSERT_FALSE(snap::DiskStorage::create(disk_, "member 1", 4096)
