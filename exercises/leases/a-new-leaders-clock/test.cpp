@@ -29,6 +29,17 @@ TEST(Promote, UsesTheRemainingTtlOfACheckpoint) {
       << "the checkpoint records a remaining TTL of 60 seconds";
 }
 
+TEST(Promote, StartsTheCheckpointIntervalAtTheElection) {
+  Leader leader;
+  ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
+  leader.state.leases[7] = {.ttl = 3600, .remainingTtl = 600};
+  leader.elect(1'000'000);
+  EXPECT_EQ(leader.at(1'299'999), "")
+      << "no checkpoint is due until 300 seconds after the election";
+  EXPECT_EQ(leader.at(1'300'000), "7 has 300 ")
+      << "the first checkpoint is due 300 seconds after the election";
+}
+
 TEST(Promote, DiscardsTheExpiryTimesOfAnEarlierTerm) {
   Leader leader;
   ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
