@@ -5,7 +5,7 @@
 // returns {text}, the file with the actual output, or {complaint}, an error message. tests.js
 // describes the interface of a program.
 
-import { _, translated } from "../drawing/language.js";
+import { _, listed, translated } from "../drawing/language.js";
 import { Stopped } from "./stopped.js";
 import { FILE, linesOf, part, verdict } from "./verdict.js";
 
@@ -26,10 +26,10 @@ export async function compose(node, { expects }, files) {
     };
   const parts = [];
   for (const { name, ask, finds, lacks } of expects) {
-    const output = ask ? await query(node, answer, ask) : text;
+    const output = ask ? await query(node, answer, ask) : text.replace(/^ *#.*\n/gm, "");
     const fits = has(finds, output) && !(lacks.length && has(lacks, output));
     const responseLines = ask
-      ? [_("{ask} answers:", { ask }), ...linesOf(output)].slice(0, MAX_LINES)
+      ? [_("{ask} answers:", { ask: listed(linesOf(ask)) }), ...linesOf(output)].slice(0, MAX_LINES)
       : [];
     parts.push(part(translated(name), fits, fits ? [] : ["", ...responseLines]));
   }
@@ -50,13 +50,11 @@ const short = (text) =>
 
 const has = ([source, flags] = ["", "m"], output) => new RegExp(source, flags).test(output);
 
-/** Appends one directive to the scenario, and returns its output at log level debug. */
+/** Appends each line of `ask` as a directive. Returns the last one's output at log level debug. */
 async function query(node, answer, ask) {
-  const { text, complaint } = await conversation(
-    node,
-    `${answer.trimEnd()}\n\nlog-level debug\n----\n\n${ask}\n----\n`,
-  );
-  return complaint || text.split(`\n${ask}\n----\n`).at(-1);
+  const asked = ["log-level debug", ...linesOf(ask)].map((directive) => `\n${directive}\n----\n`);
+  const { text, complaint } = await conversation(node, `${answer.trimEnd()}\n${asked.join("")}`);
+  return complaint || text.split(asked.at(-1)).at(-1);
 }
 
 /** Returns the scenario with the nodes' actual output, or an error message. */

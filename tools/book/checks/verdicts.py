@@ -133,6 +133,7 @@ def answers(exercise: Exercise) -> dict[str, str]:
         "the starter": starter,
         "the solution": right,
         "the solution, spaced": right.replace("\n\n", "\n\n\n"),
+        "a likely mistake": exercise.text(model.WRONG),
         "nothing": "",
         "a remark": "# later\n",
         "half of it": "".join(lines[:half]),

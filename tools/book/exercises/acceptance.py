@@ -16,7 +16,7 @@ from book.common import modules, sources
 from book.common.paths import BUILD, in_repository
 from book.common.refusal import Refusal
 from book.exercises import judge, solutions, step_check, undetected_bugs, workspace
-from book.exercises.model import Exercise
+from book.exercises.model import WRONG, Exercise
 from book.setup import versions
 from weave.digests import digest, digest_of_files
 from weave.files import write_if_changed
@@ -112,6 +112,7 @@ def accept(exercise: Exercise, use_kept: bool = True, rewrite: bool = False) -> 
                 _starter(exercise, said["starter"])
                 or _solution(said["solution"])
                 or _mutants(exercise)
+                or _wrong_answer(exercise)
                 or _two_on_a_line(exercise)
                 or (undetected_bugs.problem(exercise) if undetected_bugs.has(exercise) else "")
             )
@@ -175,6 +176,19 @@ def _mutants(exercise: Exercise) -> str:
         return ""  # a kill's mutants are judged with its solution
     alive = judge.survivors(exercise)
     return "the tests do not kill every mutant:\n" + "\n".join(alive) if alive else ""
+
+
+def _wrong_answer(exercise: Exercise) -> str:
+    """Checks that a Compose exercise rejects its likely wrong answer, for the stated reason."""
+    if not (exercise.path / WRONG).is_file():
+        return ""
+    answer = exercise.text(WRONG)
+    if not (reason := re.search(r"^# Fails with: (.+)", answer, re.MULTILINE)):
+        return f"{WRONG} lacks the comment `# Fails with: TEXT`"
+    verdict = judge.judge(exercise, {"answer.txt": answer.replace(reason[0], "#")})
+    if verdict.passed or reason[1] not in verdict.text():
+        return f"{WRONG} does not fail with `{reason[1]}`:\n{verdict.text()}"
+    return ""
 
 
 def _two_on_a_line(exercise: Exercise) -> str:

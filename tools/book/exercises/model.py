@@ -22,6 +22,7 @@ SCENARIO = "scenario.txt"
 CONVERSATION = "conversation.txt"  # what the nodes of a hunt say while the bug is in them
 HINTS = 3  # a nudge, where to look, almost
 OPENING = "opening.cpp"
+WRONG = "wrong.txt"  # a likely wrong answer to a Compose exercise
 EVENING = "evening"  # the folder of the tutorial, whose exercises are of the kind "step"
 # For each kind, the files that must stand beside exercise.toml; one of several between bars.
 KINDS = {
@@ -140,7 +141,9 @@ class Exercise:
     step: int = 0  # from 1 in the tutorial, and 0 elsewhere
     runs: int = 0  # the number of random schedules that a step must pass
     shown: tuple[Run, ...] = ()
-    explanation: tuple[str, ...] = ()  # the texts that say why a Predict's or Hunt's answer is right
+    explanation: tuple[
+        str, ...
+    ] = ()  # the texts that say why a Predict's or Hunt's answer is right
     also_breaks: tuple[str, ...] = ()  # the other invariants that a Hunt's bug violates
 
     @property
@@ -275,7 +278,9 @@ def _explanation(path: Path, data: dict[str, Any]) -> list[str]:
     if "explanation" not in data:
         return by_default.get(data["kind"], [])
     if data["kind"] not in by_default or not isinstance(data["explanation"], str):
-        raise _bad(path, "explanation", "must be a text, in a predict or a hunt", "fix or remove it")
+        raise _bad(
+            path, "explanation", "must be a text, in a predict or a hunt", "fix or remove it"
+        )
     return [data["explanation"]]
 
 

@@ -55,8 +55,9 @@ def share(setup: GradingSetup, result: judge.Verdict, partial: bool) -> float:
     if result.passed or not partial or not setup.scored_parts:
         return float(result.passed)
     right = sum(result.parts.get(name, False) for name in setup.scored_parts)
-    # A prediction with all lines right still fails if it has an extra line, so cap its share.
-    if not setup.prepared:
+    # A prediction can fail by an extra line alone, and a scenario by breaking a rule that the
+    # starter keeps. Neither may get full points.
+    if not setup.prepared or setup.prepared.paper.exercise.kind == "compose":
         right = min(right, len(setup.scored_parts) - 1)
     return right / len(setup.scored_parts)
 

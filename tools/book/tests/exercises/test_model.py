@@ -166,3 +166,10 @@ def test_a_conversation_with_a_bug_is_for_hunts(exercise):
         match=r"conversation\.txt is valid only in a hunt exercise that has a scenario\.txt",
     ):
         load(exercise)
+
+
+def test_every_compose_has_a_wrong_answer_for_its_check_to_reject():
+    composes = [each for each in model.load_all() if each.kind == "compose"]
+    assert (
+        composes and [each.id for each in composes if not (each.path / model.WRONG).exists()] == []
+    )
