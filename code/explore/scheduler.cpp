@@ -52,10 +52,9 @@ SharedObject::~SharedObject() {
 
 End Scheduler::run(void (*program)(), Chooser& chooser) {
   reset(program, chooser);
-  Stack& first = stackOf(0);
-  first.rewind();
+  stackOf(0).rewind();
   allocateFor(0);
-  switchContext(caller_, first.saved);
+  switchContext(caller_, stackOf(0).saved);
   return end_;
 }
 
@@ -331,11 +330,8 @@ int Scheduler::chooseRandom(int count) {
 }
 
 std::uint32_t Scheduler::roll(std::uint32_t limit) {
-  if (!isRunning()) {
-    // A plain TEST gets pseudo-random numbers, which are the same in every process.
-    static std::uint64_t rolls = 0;
-    return static_cast<std::uint32_t>(mix(mix(++rolls)) % limit);
-  }
+  static std::uint64_t rolls = 0;  // a plain TEST gets the same numbers in every process
+  if (!isRunning()) return static_cast<std::uint32_t>(mix(mix(++rolls)) % limit);
   return limit - 1 - static_cast<std::uint32_t>(chooseRandom(static_cast<int>(limit)));
 }
 
