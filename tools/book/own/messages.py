@@ -38,6 +38,12 @@ def log_statements(body: str) -> list[list[str]]:
     return [[first, *(f"    {text}" for text in rest)] for first, *rest in found]
 
 
+def other_texts(body: str) -> list[str]:
+    """Returns the string literals of a function that are neither logged nor a check's message."""
+    texts = map(_joined, re.findall(LITERALS, without_messages(body).replace("'\"'", "")))
+    return list(dict.fromkeys(filter(None, texts)))
+
+
 def without_messages(body: str) -> str:
     """Returns the code of a function without its comments, log statements and checks' messages."""
     code = re.sub(r"(?:^|\s)//.*", "", LOGGING.sub("", body))

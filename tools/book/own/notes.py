@@ -30,6 +30,9 @@ def stub_notes(stage: Stage, path: str, function: Function) -> list[str]:
     if logged := messages.log_statements(function.body):
         lines.append("Tests compare the log with etcd's, so write these messages:")
         lines += [f"  {text}" for statement in logged for text in statement]
+    if texts := messages.other_texts(function.body):
+        lines.append("The book's version uses these strings, on which tests may depend:")
+        lines += [f'  "{text}"' for text in texts]
     return [f"// {text}" for text in lines]
 
 

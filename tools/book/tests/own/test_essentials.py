@@ -18,7 +18,7 @@ from book.project import handed_in
 from weave import story
 
 REQUIRED_TEXTS = story.load()
-STAGES = REQUIRED_TEXTS.stages[
+RAFT_STAGES = REQUIRED_TEXTS.stages[
     REQUIRED_TEXTS.stage("LOG").number - 1 : REQUIRED_TEXTS.stage("MEMBERSHIP").number
 ]
 RELEASED = Path(__file__).with_name("c7098299")  # from a tree that this commit wrote at COMMIT
@@ -34,7 +34,7 @@ def practice(tmp_path, monkeypatch):
 def stubs():
     """The stage, the file, the stub and the book's version of each function to write."""
     found = []
-    for stage in STAGES:
+    for stage in REQUIRED_TEXTS.stages[1:]:
         book = workspace.tree(stage.name)
         for path, text in steps.handed_out(stage, only_essentials=True).items():
             if text != book[path]:
@@ -52,6 +52,7 @@ def fill(own):
 
 
 def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
+    stubs = [each for each in stubs if each[0] in RAFT_STAGES]
     names = {stub.name.removeprefix("raft::") for _, _, stub, _ in stubs}
     assert len(stubs) <= 120
     rules = "campaign handleVote reset handleAppendEntries maybeCommit handleReadIndex"
@@ -60,10 +61,20 @@ def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
     assert not [path for _, path, _, _ in stubs if "rafttest" in path]
 
 
+def test_the_reader_writes_each_chapters_subject_and_not_its_containers(stubs):
+    names = {stub.name for _, _, stub, _ in stubs}
+    assert {"node::Node::stepWithWaitOption", "node::Node::run", "csp::Core::trySend"} <= names
+    assert {"raft::Raft::restore", "wal::repair", "rafttest::runOpenLoop"} <= names
+    assert not names & {"csp::Ring::push", "csp::WaitQueue::unlink", "raftpb::visitFields"}
+    # These stages add only test harnesses, or no code at all.
+    empty = {stage.name for stage in REQUIRED_TEXTS.stages[1:]} - {each[0].name for each in stubs}
+    assert empty == {"SCENARIO", "SIMULATION", "EVERY_ORDER", "LINEARIZABILITY", "TRACES"}
+
+
 def test_every_stub_links_to_a_section_whose_text_names_the_function(stubs):
     for _, _, stub, _ in stubs:
         page, anchor = re.search(r"8000/(chapters/[\w-]+)\.html#(\S+)", stub.body).groups()
-        parts = re.split(r"(?m)^(\S.*)\n[-^]{3,}$", (ROOT / f"{page}.rst").read_text("utf-8"))
+        parts = re.split(r"(?m)^(\S.*)\n[-^=]{3,}$", (ROOT / f"{page}.rst").read_text("utf-8"))
         titles = map(make_id, parts[1::2])
         section = dict(zip(titles, parts[2::2], strict=True))[anchor]
         bare = stub.name.rpartition("::")[2]
@@ -72,7 +83,8 @@ def test_every_stub_links_to_a_section_whose_text_names_the_function(stubs):
 
 def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
     for _, _, stub, book in stubs:
-        assert '"' not in messages.without_messages(book.body), stub.name
+        for piece in messages.without_messages(book.body).split('"')[1::2]:
+            assert piece in stub.body, stub.name
         for statement in messages.log_statements(book.body):
             assert all(line.strip() in stub.body for line in statement), stub.name
     bodies = {stub.name: stub.body for _, _, stub, _ in stubs}
@@ -84,9 +96,8 @@ def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
 def test_every_exception_applies_to_a_function(stubs):
     for pattern in essentials.EXCEPTIONS["written"]:
         assert any(essentials.matches(pattern, path, stub) for _, path, stub, _ in stubs), pattern
-    sources = [
-        pair for pair in workspace.tree("MEMBERSHIP").items() if stubbing.is_to_write(pair[0])
-    ]
+    last = REQUIRED_TEXTS.names[-1]
+    sources = [pair for pair in workspace.tree(last).items() if stubbing.is_to_write(pair[0])]
     every = [(path, one) for path, text in sources for one in functions(text)]
     for pattern in essentials.EXCEPTIONS["supplied"]:
         assert any(essentials.matches(pattern, path, one) for path, one in every), pattern
