@@ -178,11 +178,13 @@ def whole_stage(name: str, context: Context) -> Outcome:
     programs = _programs(where)
     if CORE in context.selected and name == story.load().last.name:
         programs = [program for program in programs if program not in CORE_PROGRAMS]
-    outcome = _tested(where, f"stage-{name}", programs)
-    if outcome.ok and outcome.passed == 0:
-        return broken("no test ran:\n" + outcome.log)
+    outcome = _not_empty(_tested(where, f"stage-{name}", programs))
     outcome.brief = context.brief
     return outcome
+
+
+def _not_empty(outcome: Outcome) -> Outcome:
+    return broken("no test ran:\n" + outcome.log) if outcome.ok and not outcome.passed else outcome
 
 
 def brief_tests(stage: Stage) -> list[str]:
@@ -218,7 +220,7 @@ def core(_: Context) -> Outcome:
     configured = shared_build.configure(tree, target=" ".join(CORE_PROGRAMS))
     if complaint := _compiled(configured, where, True, CORE_PROGRAMS):
         return broken(complaint)
-    return _tested(where, CORE, list(CORE_PROGRAMS))
+    return _not_empty(_tested(where, CORE, list(CORE_PROGRAMS)))
 
 
 def last_build(_: Context) -> Outcome:

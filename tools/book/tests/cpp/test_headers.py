@@ -112,3 +112,12 @@ def test_a_header_compiled_before_a_package_update_is_not_offered_to_builds(tmp_
     system.write_text("#include <cstdint>\n")
     headers.folder("debug")
     assert not compiled.exists()
+
+
+def test_a_header_that_one_target_does_not_need_is_compiled_for_the_next(header_path, tmp_path):
+    build = configured(tmp_path / "a/t", header_path, "-O0")
+    compiled = header_path.with_suffix(".hpp.gch")
+    headers.precompile(build, header_path.parent, {}, target="another")
+    assert not compiled.exists()
+    headers.precompile(build, header_path.parent, {})
+    assert compiled.exists()
