@@ -21,6 +21,7 @@ from book.common import polling, process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.serving.browsers import environment
+from book.site.build import ENTRY_PAGES
 from book.wasm import products
 from weave import story
 
@@ -38,6 +39,7 @@ def check(_: Context) -> Outcome:
     (COPY / "node_modules").symlink_to(ROOT / "node_modules")
     session = _Session(COPY)
     steps = (
+        session.serves_the_entry_pages_first,
         session.serves_the_text_before_compiling,
         session.previews_an_edit,
         session.plays_in_a_browser,
@@ -68,6 +70,7 @@ class _Session:
 
     def __init__(self, root: Path) -> None:
         self.root, self.log, self.address = root, root / "read.log", ""
+        self.entry_versions: list[list[str]] = []
         self.server = process.beside([root / "book", "read"], self.log)
 
     def output(self) -> str:
@@ -87,14 +90,27 @@ class _Session:
 
         polling.until(condition, f"until {description}", TIMEOUT_SECONDS, interval=0.1, watch=watch)
 
-    def serves_the_text_before_compiling(self) -> str:
+    def serves_the_entry_pages_first(self) -> str:
         self.wait_for("it printed its address", lambda: "Read it at" in self.output())
         self.address = re.findall(r"Read it at (\S+)/", self.output())[0]
+        self.entry_versions = self.versions()
+        _require(all(self.entry_versions), "an entry page is not served")
+        early = [name for name in (EDITED, "docs/glossary", "search") if self.page(name)]
+        _require(not early, f"these pages are served before their build: {', '.join(early)}")
+        return ""
+
+    def versions(self) -> list[list[str]]:
+        """Returns the version of each entry page. An open page reloads when its version changes."""
+        return [re.findall(r'data-version="(\d+)"', self.page(name)) for name in ENTRY_PAGES]
+
+    def serves_the_text_before_compiling(self) -> str:
+        self.wait_for("it served all chapters", lambda: "All chapters" in self.output())
         _require(not list(self.root.glob("build/play/*.wasm")), "the pages waited for a compiler")
         chapters = [chapter.page.removesuffix(".rst") for chapter in story.load().chapters]
         names = ["index", "docs/glossary", "docs/reference/raftetcd", *chapters]
         missing = [name for name in names if not self.page(name)]
         _require(not missing, f"these pages are not served: {', '.join(missing)}")
+        _require(self.versions() == self.entry_versions, "the chapters reloaded an entry page")
         return ""
 
     def previews_an_edit(self) -> str:
@@ -123,7 +139,8 @@ class _Session:
     def stops_cleanly(self) -> str:
         self.stop()
         _require("Traceback" not in self.output(), "it printed a traceback")
-        _require(not list(self.root.glob("build/preview-*")), "it left temporary files behind")
+        left = [*self.root.glob("build/preview-*"), *self.root.glob("build/entry-*")]
+        _require(not left, "it left temporary files behind")
         return ""
 
     def stop(self) -> None:

@@ -6,6 +6,7 @@ import os
 import re
 import shutil
 import tempfile
+from collections.abc import Callable
 from pathlib import Path
 
 from book.common import process
@@ -39,14 +40,19 @@ def for_site() -> dict[str, str]:
     return found if mode() != "off" and len(found) == len(PINNED) else {}
 
 
-def download_for_site(step_kind: type[Step] = Step) -> None:
-    """Downloads what `for_site` lacks. A failure is a warning, unless the source is required."""
+def download_for_site(
+    step_kind: type[Step] = Step, closing: Callable[[], bool] = lambda: False
+) -> None:
+    """Downloads what `for_site` lacks. A failure is a warning, unless the source is required.
+    `closing` returns whether the command is ending, which also ends git."""
     if mode() == "off" or for_site():
         return
     try:
         with step_kind("Downloading etcd's source"):
             pinned()
     except Unavailable as reason:
+        if closing():
+            return
         names = sorted(map(_setting, PINNED))
         form = "check that {} name" if all(map(os.environ.get, names)) else "set {} to"
         remedy = form.format(" and ".join(names)) + " mirrors or complete local clones"

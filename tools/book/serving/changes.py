@@ -8,6 +8,8 @@ from collections import Counter
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
 
+MISSING = "missing"  # stands for every address that shows the notice or the 404 page
+
 
 class Changes:
     """Keeps a version number for each page. A page reloads when its number changes.

@@ -3,6 +3,9 @@
 An edit takes two paths. The `watch` thread renders the edited page at once with a preview worker.
 The `rebuild` thread runs a normal incremental Sphinx build when the editing pauses, which updates
 everything else: other pages, the navigation and the search index.
+
+A build that merely adds to the site reloads no page, because a reload would interrupt the reader's
+scene or exercise. Only the addresses that were missing reload.
 """
 
 from __future__ import annotations
@@ -18,8 +21,8 @@ from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.etcd_source import checkouts
 from book.serving import mirror
-from book.serving.changes import Changes
-from book.serving.edits import Edits
+from book.serving.changes import MISSING, Changes
+from book.serving.edits import SECONDS_WITHOUT_NOTIFICATIONS, Edits
 from book.serving.maker import Maker
 from book.serving.preview import Preview
 from book.site import build, editions, player
@@ -59,6 +62,8 @@ class LiveSite:
         self._placing = threading.Lock()
         self._outdated = threading.Event()
         self._last_edit = 0.0
+        self._last_build = 0.0  # when the latest successful full build of this run began
+        self._first_snapshot: dict[str, int] = {}
 
     def is_being_built(self, page: str) -> bool:
         """Returns whether a page that does not exist yet is being built in the background."""
@@ -74,19 +79,41 @@ class LiveSite:
             player.install(self.folder)
 
     def open(self) -> None:
-        """Publishes the last build, or builds the chapters and docs first if there is none, and
-        starts to watch the sources."""
-        before = snapshot()
-        if build.stamp().level < Level.PAGES:
-            build.build_site(level=Level.TEXT)
-        mirror.update(SITE, self.folder)
+        """Publishes the last build. If there is none, builds and publishes the entry pages, unless
+        an interrupted run has left them in `folder`."""
+        self._first_snapshot = snapshot()
         self.place_player()
+        if build.stamp().level >= Level.PAGES or build.up_to_date(Level.TEXT):
+            self._open_text(reload=True)
+        elif not all((self.folder / f"{page}.html").exists() for page in build.ENTRY_PAGES):
+            with build.entry_pages() as pages:
+                mirror.update(pages, self.folder)
+            self.changes.announce([MISSING])
+
+    def build_text(self) -> None:
+        """Blocks until all chapters and docs are published. After a failed build, the entry pages
+        stay, and the next saved file starts another attempt."""
+        while not self.opened:
+            attempted = snapshot()
+            try:
+                build.build_site(level=Level.TEXT)
+            except Refusal as error:
+                terminal.refuse(str(error))
+                terminal.line("The build starts again when you save a file.")
+                while snapshot() == attempted:
+                    time.sleep(SECONDS_WITHOUT_NOTIFICATIONS)
+            else:
+                self._open_text(reload=False)
+
+    def _open_text(self, reload: bool) -> None:
+        """Publishes build/site, and starts to watch the sources."""
+        self._publish(reload)
         self.complete = build.stamp().level >= Level.PAGES
         self.opened = True
-        self.changes.announce_all()
+        self.changes.announce([MISSING])
         self._preview = self._start_preview()
         self._outdated.set()
-        threading.Thread(target=self._watch, args=(before,), daemon=True).start()
+        threading.Thread(target=self._watch, args=(self._first_snapshot,), daemon=True).start()
 
     def start_rebuilding(self) -> None:
         """Allows full builds. They wait for this call because the slides need npm's packages."""
@@ -95,7 +122,7 @@ class LiveSite:
     def download_etcd_source(self) -> None:
         """Blocks until the download ends, and schedules a full build if the source has arrived."""
         try:
-            checkouts.download_for_site(terminal.Quiet)
+            checkouts.download_for_site(terminal.Quiet, lambda: self.changes.closed)
         except Refusal as error:
             terminal.refuse(str(error))
         if checkouts.for_site():
@@ -172,16 +199,20 @@ class LiveSite:
 
     def rebuild(self) -> None:
         """Runs a full build and publishes it. If the build fails, the served pages stay."""
+        started = time.monotonic()
         with self._lock:
             edited, self._previewed = self._previewed, set()
         build.mark_outdated(edited)
         needed = not build.up_to_date(Level.PAGES)
         if needed:
             build.build_site(terminal.Quiet, Level.PAGES, background=True)
-        self._publish(self.complete)
+        # The comparison is also true at first, because files may have changed since the last run.
+        self._publish(reload=self.complete and self._last_edit >= self._last_build)
+        self._last_build = started
         if not self.complete:
             self.complete = True
             terminal.good("The API reference, the source browser and the slides: ready")
+        self.changes.announce([MISSING])
         if needed:
             self._replace_preview()
 
@@ -190,11 +221,8 @@ class LiveSite:
             # The preview of a page that was edited during the build is newer than the build.
             newer = {f"{page}.html" for page in self._previewed}
             added, replaced = mirror.update(SITE, self.folder, keep=newer)
-        self.changes.announce(added)
         if LICENCE_ADDRESS in added and not reload:
             terminal.good("etcd's source: ready; reload an open page to see it")
-        # The first full build changes only links in the chapters. Reloading a chapter for that
-        # would interrupt the reader's scene or exercise.
         if reload:
             self.changes.announce(replaced)
             if any(

@@ -26,7 +26,8 @@ def update(source: Path, copy: Path, keep: Collection[str] = ()) -> tuple[set[st
         for name in wanted & present
         if not filecmp.cmp(source / name, copy / name, shallow=False)
     }
-    for name in (wanted - present) | replaced:
+    # Pages come last, so that a page is never served before its scripts and styles.
+    for name in sorted((wanted - present) | replaced, key=lambda name: name.endswith(".html")):
         replace(source / name, copy / name)
     for name in present - wanted:
         (copy / name).unlink(missing_ok=True)

@@ -1,4 +1,4 @@
-"""`./book read`: serves the chapters early, and builds the rest in the background."""
+"""`./book read`: serves the entry pages early, and builds the rest while they are read."""
 
 from __future__ import annotations
 
@@ -55,6 +55,12 @@ def read(serve: bool, port: int | None) -> None:
 def _serve(site: LiveSite, address: str) -> None:
     """Installs and builds what the pages can do without, then waits for Ctrl-C."""
     try:
+        if not site.opened:
+            terminal.line(
+                "The front page, the introduction, the tutorial's first step and chapter 5 are "
+                "ready. The other pages follow."
+            )
+            site.build_text()
         if not site.complete:
             terminal.line("All chapters and docs are ready. The rest is built while you read.")
         site.maker.start(_install_toolchain())

@@ -3,13 +3,21 @@
 {
   const { changes, version } = document.currentScript.dataset;
   let events = null;
+  const reload = () => {
+    if (!("notice" in document.body.dataset)) return location.reload();
+    // A reload would keep the notice's scroll position and ignore the address's #anchor. A browser
+    // loads an address with an anchor afresh only if it is at another address.
+    const address = location.href;
+    history.replaceState(null, "", changes);
+    location.replace(address);
+  };
   // A browser opens at most six connections to one server, so a hidden tab closes its connection.
   const listen = () => {
     events?.close();
     if (document.hidden) return;
     events = new EventSource(changes);
     events.onmessage = ({ data }) => {
-      if (data !== version) location.reload();
+      if (data !== version) reload();
     };
   };
   document.addEventListener("visibilitychange", listen);

@@ -20,7 +20,7 @@ from urllib.parse import quote, unquote
 from book.common.paths import SITE
 from book.common.refusal import Refusal
 from book.serving import tree
-from book.serving.changes import Changes
+from book.serving.changes import MISSING, Changes
 from book.serving.live import LiveSite
 from book.serving.response import Response, response
 from book.site import player
@@ -105,17 +105,12 @@ class Handler(SimpleHTTPRequestHandler):
             return
         status = 200
         page = path.relative_to(self.directory).as_posix()
-        # The version is read before the file, so that no change between the two is missed.
-        reloads = _script(page, self.live.changes.version(page)) if self.live else b""
-        if (
-            self.live
-            and not path.is_file()
-            and page.endswith(".html")
-            and self.live.is_being_built(page)
-        ):
-            status, path = 503, COMING
+        # The versions are read before the file, so that no change between the two is missed.
+        reloads, reloads_if_missing = self._script(page), self._script(MISSING)
+        is_coming = path.suffix in (".html", "") and self.live and self.live.is_being_built(page)
         if not path.is_file():
-            status, path = 404, Path(self.directory) / "404.html"
+            reloads = reloads_if_missing
+            status, path = (503, COMING) if is_coming else (404, Path(self.directory, "404.html"))
         if not path.is_file():
             self._send(404, "text/plain; charset=utf-8", NOTHING, body)
             return
@@ -161,11 +156,13 @@ class Handler(SimpleHTTPRequestHandler):
                 self.wfile.write(f"data: {sent}\n\n".encode())
                 changes.wait(page, sent, 5)
 
-
-def _script(page: str, version: int) -> bytes:
-    """Returns the script that reloads the page when its version changes."""
-    attributes = f'data-changes="{CHANGES}{quote(page)}" data-version="{version}"'
-    return f"<script {attributes}>{SCRIPT}</script>".encode()
+    def _script(self, page: str) -> bytes:
+        """Returns the script that reloads the page when its version changes."""
+        if not self.live:
+            return b""
+        version = self.live.changes.version(page)
+        attributes = f'data-changes="{CHANGES}{quote(page)}" data-version="{version}"'
+        return f"<script {attributes}>{SCRIPT}</script>".encode()
 
 
 class Server(ThreadingHTTPServer):

@@ -14,7 +14,8 @@ import re
 import shutil
 import sys
 import tempfile
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
@@ -36,6 +37,9 @@ from weave.trees import symbol_index
 STAMP = BUILD / "setup" / "site.json"
 DOCTREES = BUILD / "doctrees"
 TEXT_ONLY = "BOOK_TEXT_ONLY"  # the environment variable that bookext/text_only.py reads
+ENTRY_ONLY = "BOOK_ENTRY_ONLY"  # likewise for bookext/entry_pages.py
+# The pages that `./book read` serves first. serving/coming.html links to them.
+ENTRY_PAGES = ("index", "docs/what-raft-is-for", "docs/evening/store", "chapters/front-door")
 EXTENSIONS = ("bookext.build", "bookext.edition", "weave.sphinx_ext")
 TEMPLATES = ("conf.py", "chapters/story.toml", "tools/site/templates")
 # Linux may schedule each session as a group, and `nice` alone has no effect between groups.
@@ -71,6 +75,7 @@ def sphinx(
     root: Path = ROOT,
     course: Path | None = None,
     text_only: bool = False,
+    entry_only: bool = False,
     background: bool = False,
     jobs: str = "auto",
 ) -> process.Done:
@@ -82,7 +87,8 @@ def sphinx(
     command += ["-E"] if fresh else []
     env = {"PYTHONPATH": str(root / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
     env["BOOK_COURSE"] = str(course.resolve()) if course else ""
-    env[TEXT_ONLY] = "yes" if text_only else ""
+    env[TEXT_ONLY] = "yes" if text_only or entry_only else ""
+    env[ENTRY_ONLY] = "yes" if entry_only else ""
     return process.run(
         [*command, str(root), str(out)], cwd=root, env=env, on_line=on_line, timeout=3600
     )
@@ -149,6 +155,22 @@ def build_site(
         _write_stamp(after)
 
 
+@contextmanager
+def entry_pages(step_kind: type[Step] = Step) -> Iterator[Path]:
+    """Yields a temporary site with only the ENTRY_PAGES. It shares no doctrees with build/site, so
+    its reduced pages cannot reach a later build, even after an interruption."""
+    BUILD.mkdir(exist_ok=True)
+    with tempfile.TemporaryDirectory(dir=BUILD, prefix="entry-") as scratch:
+        out = Path(scratch, "html")
+        with exclusive(STAMP.with_suffix(".lock")), step_kind("Building the first pages"):
+            # The missing pages cause warnings. The next build reports the real ones.
+            _require_success(sphinx(out, Path(scratch, "doctrees"), entry_only=True), "ERROR")
+        wanted = {out / f"{page}.html" for page in ENTRY_PAGES}
+        for file in {*out.rglob("*.html"), out / "searchindex.js"} - wanted:
+            file.unlink(missing_ok=True)
+        yield out
+
+
 def start_from(pages: Path, doctrees: Path) -> None:
     """Copies another build of the current sources, so that Sphinx need not read them again. Does
     nothing if build/site or its doctrees exist."""
@@ -207,17 +229,23 @@ def _build_pages(
             text_only=text_only,
             background=background,
         )
-        warnings = [t for t in done.output.splitlines() if "WARNING" in t or "ERROR" in t]
-        if done.timed_out:
-            raise Refusal("Sphinx did not finish in time", "retry when the machine is less busy")
-        if not done.ok:
-            details = "\n".join(warnings[:20]) or done.tail(20)
-            raise Refusal(f"the pages were not built:\n{details}", "fix the errors above")
+        warnings = _require_success(done, "WARNING|ERROR")
         step.note = f"{len(list(out.rglob('*.html')))} pages" + (
             f", {len(warnings)} warnings" if warnings else ""
         )
     for text in warnings[:10]:
         warn(text)
+
+
+def _require_success(done: process.Done, pattern: str) -> list[str]:
+    """Returns Sphinx's messages that match `pattern`, or raises them if the build has failed."""
+    messages = [line for line in done.output.splitlines() if re.search(pattern, line)]
+    if done.timed_out:
+        raise Refusal("Sphinx did not finish in time", "retry when the machine is less busy")
+    if not done.ok:
+        details = "\n".join(messages[:20]) or done.tail(20)
+        raise Refusal(f"the pages were not built:\n{details}", "fix the errors above")
+    return messages
 
 
 def _show_progress(text: str, step: Step) -> None:

@@ -9,6 +9,7 @@ from book.tests.cli.rows import Row
 
 EXERCISE = "channels/the-other-half"
 GET = "curl --silent --show-error --fail --noproxy '*'"
+RETRYING_GET = f"{GET} --retry 900 --retry-delay 1"  # while the server sends its notice, status 503
 ETCDCTL = "etcdctl --command-timeout 60s --endpoints 127.0.0.1:$CLIENT_PORT"
 CLUSTER = "./book cluster --nodes 1 --port $PORT --client-port $CLIENT_PORT"
 # A new root directory, in which the walkthrough's folder is Gradescope's /autograder.
@@ -99,7 +100,10 @@ READER = (
     Row(
         "./book read --language zh --port $PORT",
         "Read it at",
-        meanwhile=(Row(f"{GET} 127.0.0.1:$PORT/chapters/channels.html", "<h1>.*Channels"),),
+        meanwhile=(
+            Row(f"{GET} 127.0.0.1:$PORT/chapters/front-door.html", "<h1>.*front door"),
+            Row(f"{RETRYING_GET} 127.0.0.1:$PORT/chapters/channels.html", "<h1>.*Channels"),
+        ),
     ),
     Row('cp -r "$ROOT/build/site" site && rm -rf site/paper && ls site', r"index\.html"),
     Row("./book pdf --site site --part 6 --language en && head -c5 site/paper/*.pdf", "%PDF-"),

@@ -5,17 +5,20 @@ import re
 import threading
 import urllib.error
 import urllib.request
+from contextlib import contextmanager
 from types import SimpleNamespace
 from typing import Any
 
 import pytest
 
+from book.common import process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.serving import live, reading, server
+from book.serving import browsers, live, reading, server
 from book.serving.maker import INSTALLING, Maker, in_subprocess
 from book.serving.preview_worker import affected
 from book.site import build
+from book.site.build import Level
 
 PAGE, API = "chapters/log.html", "docs/reference/api/raft-log.html"
 
@@ -78,18 +81,118 @@ def test_an_api_page_is_announced_until_the_background_build_has_written_it(site
     status, text = get(site, API)
     assert status == 503 and "being built" in text
     assert get(site, "chapters/misspelt.html")[0] == 404
-    before = version(site, API)
     site.on_build = lambda: write(site.built, API, "the reference")
     site.rebuild()
-    assert "the reference" in get(site, API)[1] and version(site, API) != before
+    assert "the reference" in get(site, API)[1] and will_reload(site, text)
     assert get(site, "docs/reference/api/misspelt.html")[0] == 404
 
 
-def test_a_browser_that_arrives_before_the_first_build_gets_a_notice(site):
-    (site.folder / "index.html").unlink()
-    site.opened = False
-    status, text = get(site, "")
-    assert status == 503 and f'data-changes="{server.CHANGES}index.html"' in text
+@pytest.fixture
+def unopened(site, monkeypatch, tmp_path):
+    """The same site before its first start. `site.level` stands in for the stamp."""
+
+    @contextmanager
+    def entry_pages():
+        site.entry_builds += 1
+        for page in build.ENTRY_PAGES:
+            write(tmp_path / "entry", f"{page}.html", "entry")
+        yield tmp_path / "entry"
+
+    for name in (PAGE, "index.html"):
+        (site.folder / name).unlink()
+    site.opened, site.level, site.entry_builds = False, Level.NOTHING, 0
+    monkeypatch.setattr(build, "entry_pages", entry_pages)
+    monkeypatch.setattr(build, "stamp", lambda: build.Stamp(site.level))
+    monkeypatch.setattr(build, "up_to_date", lambda level: site.level >= level)
+    for name in ("place_player", "_start_preview", "_watch"):
+        monkeypatch.setattr(site, name, lambda *_: None)
+    return site
+
+
+def will_reload(site, html):
+    """Returns whether a browser that shows this HTML reloads it now."""
+    path, shown = re.search(r'data-changes="([^"]+)" data-version="(\d+)"', html).groups()
+    with urllib.request.urlopen(site.address + path, timeout=5) as stream:
+        return stream.readline().decode() != f"data: {shown}\n"
+
+
+def test_a_browser_that_arrives_before_the_entry_pages_gets_a_notice_that_reloads(unopened):
+    status, notice = get(unopened, "")
+    assert status == 503 and not will_reload(unopened, notice)
+    unopened.open()
+    assert will_reload(unopened, notice) and "<body>entry" in get(unopened, "")[1]
+
+
+@pytest.mark.parametrize(
+    "address, then", [(PAGE, 200), ("chapters/misspelt.html", 404), ("misspelt", 404), (API, 503)]
+)
+def test_the_chapters_reload_a_notice_but_no_entry_page(unopened, address, then):
+    unopened.open()
+    front, (status, notice) = get(unopened, "")[1], get(unopened, address)
+    assert status == 503 and "being built" in notice
+    unopened.build_text()
+    assert will_reload(unopened, notice) and get(unopened, address)[0] == then
+    assert not will_reload(unopened, front) and "<body>first" in get(unopened, "")[1]
+
+
+def test_a_notice_leads_to_the_anchor_of_its_address(unopened):
+    browser = browsers.environment()
+    if not browser["BOOK_CHROMIUM"] or not (ROOT / "node_modules/playwright-core").exists():
+        pytest.skip("Chromium or its driver is not installed")
+    write(unopened.built, PAGE, '<p style="height: 300vh">top</p><p id="end">end</p>')
+    script = ROOT / "tools/site/pages_test/notice.mjs"
+    command = ["node", script, f"{unopened.address}/{PAGE}?q=log#end"]
+    done = process.run(command, env=browser, on_line=lambda _: unopened.build_text())
+    assert done.ok and "This page is being built" in done.output, done.output
+
+
+@pytest.mark.parametrize("level", [Level.TEXT, Level.PAGES])
+def test_a_second_start_serves_the_last_build_and_builds_nothing_first(unopened, level):
+    unopened.level, unopened.on_build = level, lambda: pytest.fail("it builds")
+    unopened.open()
+    assert unopened.opened and unopened.entry_builds == 0 and get(unopened, PAGE)[0] == 200
+
+
+def test_a_start_after_an_interrupted_build_keeps_what_was_served(unopened):
+    unopened.open()
+    write(unopened.folder, PAGE, "from the last run")
+    unopened.open()
+    assert unopened.entry_builds == 1 and "from the last run" in get(unopened, PAGE)[1]
+
+
+def test_the_entry_pages_outlast_a_failed_build_and_a_saved_file_retries_it(unopened, monkeypatch):
+    events, saved = [], {"log.rst": 1}
+
+    def build_or_fail():
+        events.append("build")
+        if saved["log.rst"] == 1:
+            raise Refusal("the pages were not built")
+
+    def save(_seconds):
+        events.append(get(unopened, "")[0])
+        saved["log.rst"] = 2
+
+    monkeypatch.setattr(live, "snapshot", saved.copy)
+    monkeypatch.setattr(live, "time", SimpleNamespace(sleep=save))
+    unopened.on_build = build_or_fail
+    unopened.open()
+    unopened.build_text()
+    assert events == ["build", 200, "build"] and get(unopened, PAGE)[0] == 200
+
+
+def test_a_late_download_of_the_source_reloads_no_page(site):
+    site.rebuild()
+    before = version(site, PAGE)
+    site.on_build = lambda: write(site.built, PAGE, "with listings")
+    site.rebuild()
+    assert "with listings" in get(site, PAGE)[1] and version(site, PAGE) == before
+
+
+def test_a_file_that_changed_between_two_starts_reloads_its_page(site):
+    site.complete, before = True, version(site, PAGE)
+    site.on_build = lambda: write(site.built, PAGE, "edited")
+    site.rebuild()
+    assert version(site, PAGE) != before
 
 
 def test_the_first_background_build_does_not_reload_a_chapter(site):
@@ -125,9 +228,11 @@ def test_a_changed_style_sheet_reloads_every_page(site):
     before = version(site, PAGE)
     site.rebuild()
     assert version(site, PAGE) == before
+    front = version(site, "")
+    edit(site)
     site.on_build = lambda: write(site.built, "_static/book.css", "other")
     site.rebuild()
-    assert version(site, PAGE) != before
+    assert version(site, "") != front
 
 
 def test_a_failed_build_leaves_the_served_pages_alone(site):

@@ -73,6 +73,14 @@ def test_a_failure_names_both_settings_and_stops_only_publishing(tmp_path, monke
         checkouts.download_for_site()
 
 
+def test_a_download_that_ends_with_the_server_prints_nothing(tmp_path, monkeypatch):
+    monkeypatch.setattr(checkouts, "warn", pytest.fail)
+    monkeypatch.setenv("BOOK_ETCD_REPOSITORY", str(tmp_path / "missing"))
+    site = reading.LiveSite(tmp_path)
+    site.changes.close()
+    site.download_etcd_source()
+
+
 def files_below(folder):
     return {path: path.read_bytes() for path in folder.rglob("*") if path.is_file()}
 

@@ -3,6 +3,7 @@
 from bookext import (
     descriptions,
     directives,
+    entry_pages,
     etcd_index,
     etcd_pane,
     evening,
@@ -69,6 +70,7 @@ MODULES = (
     speedups,
     teaching,
     text_only,
+    entry_pages,  # after text_only, whose builder it replaces
     try_first,
 )
 

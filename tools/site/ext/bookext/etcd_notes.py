@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections import Counter, defaultdict
+from functools import cached_property
 from typing import Any
 
 from docutils import nodes
@@ -57,13 +58,17 @@ class Notes:
         for page in sorted(app.env.metadata):
             for link, location in app.env.metadata[page].get("etcd_links", ()):
                 self._links[link.path].append((link.first, location))
-        self._symbols: defaultdict[tuple[str, bool], list[Symbol]] = defaultdict(list)
+
+    @cached_property
+    def _symbols(self) -> defaultdict[tuple[str, bool], list[Symbol]]:
+        found: defaultdict[tuple[str, bool], list[Symbol]] = defaultdict(list)
         for symbol in base.history().index(self._stage).symbols:
             is_type = symbol.kind in ("class", "struct", "enum")
             is_function = symbol.kind == "function"
             is_library = "_test." not in symbol.file and "_main." not in symbol.file
             if symbol.defined and (is_type or is_function) and is_library:
-                self._symbols[symbol.name.lower(), is_type].append(symbol)
+                found[symbol.name.lower(), is_type].append(symbol)
+        return found
 
     def paths(self) -> list[str]:
         """Returns the files to which a page or the index of etcd links."""

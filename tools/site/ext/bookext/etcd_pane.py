@@ -12,10 +12,9 @@ from pathlib import Path
 from typing import Any
 
 from sphinx.application import Sphinx
-from sphinx.config import Config
 
 from book.etcd_source import checkouts
-from bookext import etcd_notes, pane
+from bookext import entry_pages, etcd_notes, pane
 from weave.errors import WeaveError
 from weave.etcd import files, links
 from weave.files import write_if_changed
@@ -25,8 +24,8 @@ NOTES = "etcd-notes.js"  # in each edition's _static, because the notes quote he
 PREFIXES = {key: repository.files_url for key, repository in links.PINNED.items()}
 
 
-def _find_source(app: Sphinx, config: Config) -> None:
-    config.weave_etcd_source = checkouts.for_site()
+def _find_source(app: Sphinx, _: object) -> None:
+    app.config.weave_etcd_source = checkouts.for_site()
 
 
 def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctree: Any) -> None:
@@ -72,7 +71,9 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
             shown.append(files.read(repositories, path))
         except WeaveError as error:
             base.logger.warning("%s", error, type="weave")
-    data = json.dumps({file.path: notes.of(file) for file in shown}, ensure_ascii=False)
+    # The notes need all chapters, and the symbols of the last stage.
+    annotated = [] if entry_pages.active() else shown
+    data = json.dumps({file.path: notes.of(file) for file in annotated}, ensure_ascii=False)
     write_if_changed(out / "_static" / NOTES, f"globalThis.BOOK_ETCD_NOTES = {data};\n")
     if "bookext.edition" not in app.extensions:  # an edition uses the English site's files
         # The byte order mark tells a browser the encoding of a text file.
@@ -83,6 +84,8 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
 
 def setup(app: Sphinx) -> None:
     app.connect("config-inited", _find_source)
+    if entry_pages.active():  # this build starts together with the download
+        app.connect("env-updated", _find_source)
     app.connect("doctree-read", etcd_notes.collect_links, priority=900)
     app.connect("html-page-context", _add_scripts)
     app.connect("build-finished", _write)

@@ -24,7 +24,7 @@ from sphinx.errors import ExtensionError
 from sphinx.util import logging
 from sphinx.util.docutils import SphinxDirective
 
-from bookext import api_links, text_only
+from bookext import api_links, entry_pages, text_only
 from bookext.nodes import make, raw, words
 from bookext.pictures import MODULES
 from weave import moved
@@ -78,6 +78,8 @@ def generate(app):
     from weave.story import PROOFS, load
     from weave.trees import emit
 
+    if entry_pages.active():
+        return
     root = Path(app.srcdir)
     try:
         story = load(root)

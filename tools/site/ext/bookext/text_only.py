@@ -1,4 +1,4 @@
-"""The first build of `./book read`: chapters and docs, without the pages that take long to build.
+"""An early build of `./book read`: chapters and docs, without the pages that take long to build.
 
 BOOK_TEXT_ONLY turns it on. The API reference, the source browser and the slides are left out. The
 complete build that follows uses the same doctrees, so it does not read the chapters again.
