@@ -144,6 +144,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
     await it.tab(); // to Check
     await it.check("Enter");
     const almost = await it.lines();
+    const tooEarly = await it.article.locator(".ex-why").innerText();
     const started = await it.mark();
     await it.tab(); // to "Go to that line"
     await opened.page.keyboard.press("Enter");
@@ -154,6 +155,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
     await it.check();
     const outcome = await it.outcome();
     const mark = await it.mark();
+    const why = await it.article.locator(".ex-why").innerText();
     await opened.page.reload();
     const kept = [await it.mark(), (await it.text.inputValue()) === right];
     await opened.close();
@@ -175,6 +177,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
         `the wrong line is not marked, but: ${line}`,
       ),
       unless(started === "started", `it is marked ${started}`),
+      unless(!tooEarly && why.includes("match is 11"), `it explains ${tooEarly} / ${why}`),
       unless(
         outcome === "Solved: One heartbeat" && mark === "✓ solved",
         `solved, it says ${outcome} and ${mark}`,

@@ -30,6 +30,8 @@ def test_the_sheets_have_every_exercise_once_and_none_gives_another_away(tmp_pat
     plans.write("six-weeks", tmp_path)
     whole = course.load(tmp_path / "course.toml")
     assert {"life-of-a-put", "majorities", "ready"} < set(whole.chapters)
+    all_or_nothing = [item.exercise.id for item in whole.items if not item.partial]
+    assert all_or_nothing == ["majorities/bars-and-blanks"]
     sheets = [[i.exercise for i in course.load(file).items] for file in tmp_path.glob("sheet-*")]
     assert sorted(e.id for s in sheets for e in s) == sorted(i.exercise.id for i in whole.items)
     assert not any(handout.reveals_answer(*two) for s in sheets for two in permutations(s, 2))

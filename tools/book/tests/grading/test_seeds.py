@@ -96,6 +96,13 @@ def test_lines_that_no_seed_changes_earn_nothing(tmp_path: Path) -> None:
     assert copied != starter and grade.score == 0
 
 
+def test_a_composition_that_breaks_only_a_rule_of_the_starter_loses_points(tmp_path: Path) -> None:
+    (grade,) = graded(
+        tmp_path, COMPOSE, 2, answer_of(COMPOSE, 2027, 2) + "\nlog-level none\n----\n"
+    )
+    assert not grade.passed and 0 < grade.share < 1
+
+
 def test_a_composition_needs_the_index_of_its_seed() -> None:
     assert variants.composition_problem(model.find(COMPOSE, EVERY)) == ""
 
