@@ -67,7 +67,7 @@ def starters(_: Context) -> Outcome:
 
 
 def go_lab(_: Context) -> Outcome:
-    """Tests --go-lab with the Go on the PATH."""
+    """Tests --go-lab with the Go on the PATH, unless that Go is missing or too old."""
     try:
         built = program.build()
     except Refusal as refusal:

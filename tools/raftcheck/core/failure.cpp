@@ -6,7 +6,7 @@ namespace raftcheck {
 namespace {
 
 // In the order of the enumerators of Rule.
-constexpr std::array<RuleText, 16> kRuleTexts = {{
+constexpr std::array<RuleText, 18> kRuleTexts = {{
     {"protocol", "Protocol error",
      "A node reads one line, writes JSON lines that end with `done`, and flushes.",
      "docs/reference/raftcheck-protocol", "raftcheck's protocol", ""},
@@ -74,7 +74,7 @@ constexpr std::array<RuleText, 16> kRuleTexts = {{
      "A leader appends each request, and sends lost entries again. After a rejection it "
      "retries with earlier entries, and the follower replaces those that conflict."},
     {"bounded-storage", "Durable data keeps growing",
-     "A node that declares `snapshots` must keep its durable data within the bound.",
+     "A node that takes snapshots must keep its durable data within the bound.",
      "chapters/snapshots-and-compaction", "Snapshots and log compaction",
      "Followers must compact their logs too. Delete the records of compacted entries by "
      "storing null, and then sync."},
@@ -89,6 +89,13 @@ constexpr std::array<RuleText, 16> kRuleTexts = {{
      "Start with what the node printed in the last event. If an index is out of range, "
      "check whether it comes from a late message or an earlier term, and whether the log "
      "still holds that entry."},
+    {"protocol", "Your Raft hangs or misuses the lab's interface",
+     "A Raft must not deadlock or spin, and must use Call, Persister and applyCh as the "
+     "lab requires.",
+     "docs/reference/raftcheck-go-lab", "Testing a Raft for MIT's 6.5840", ""},
+    {"protocol", "Unsupported design",
+     "Your Raft may be correct, but --go-lab cannot test it.",
+     "docs/reference/raftcheck-go-lab", "Testing a Raft for MIT's 6.5840", ""},
 }};
 
 }  // namespace

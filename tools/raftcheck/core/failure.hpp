@@ -28,6 +28,9 @@ enum class Rule {
   BoundedStorage,
   Answers,
   Crash,  ///< The process ended by itself. Scripts know this rule as "protocol" too.
+  // Only --go-lab reports the next two rules, which scripts also know as "protocol".
+  Misuse,       ///< The Raft hangs, or breaks the lab's interface.
+  Unsupported,  ///< The Raft may be correct, but has a design that cannot be tested.
 };
 
 /// The fixed texts of a rule.
@@ -46,7 +49,8 @@ const RuleText& textOf(Rule rule);
 /// Returns whether breaking the rule is a protocol error (exit status 2) rather than a
 /// violation (exit status 1).
 inline bool isProtocolError(Rule rule) {
-  return rule == Rule::Protocol || rule == Rule::Determinism || rule == Rule::Crash;
+  return rule == Rule::Protocol || rule == Rule::Determinism || rule == Rule::Crash ||
+         rule == Rule::Misuse || rule == Rule::Unsupported;
 }
 
 /// A broken rule, and the run that broke it.

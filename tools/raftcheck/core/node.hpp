@@ -7,6 +7,7 @@
 #pragma once
 
 #include <cstddef>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,8 @@ inline constexpr std::size_t kMaxLineBytes = std::size_t{4} << 20U;
 inline constexpr std::size_t kMaxStepBytes = std::size_t{16} << 20U;
 inline constexpr std::size_t kMaxStepLines = 10'000;
 
+enum class Rule;
+
 /// One line of a node's output, or the reason why there is none.
 struct Reading {
   std::string line = {};  ///< The line without its newline.
@@ -28,6 +31,9 @@ struct Reading {
   /// Whether the accident is cheap to repeat, as an exit is and a hang is not. The core
   /// then shrinks the run that led to it.
   bool isRepeatable = false;
+  /// The rule that the accident breaks. By default, a repeatable accident is a crash, and
+  /// any other is a protocol error.
+  std::optional<Rule> rule = {};
 };
 
 /// What a node produced in a step besides the lines that the core has read.

@@ -91,6 +91,8 @@ struct Recording {
   std::uint64_t omittedSteps = 0;
   std::vector<Call> calls = {};
   std::optional<Failure> failure = {};
+  /// Whether the user wrote only a Raft for --go-lab, and knows nothing of the protocol.
+  bool isGoLab = false;
 };
 
 }  // namespace raftcheck

@@ -74,6 +74,34 @@ TEST(Story, AdviceForNoProgressMentionsElectionsUnlessALeaderLasted) {
               testing::Not(testing::HasSubstr("election")));
 }
 
+TEST(Story, SummaryOfNoProgressQuotesTheMessagesThatRepeat) {
+  // A rejection that is too rare for the first and last events hides among heartbeats.
+  Recording recording = {.schedule = {.nodes = 3, .ending = Ending::Calm},
+                         .endingStep = 3};
+  for (int i = 0; i < 100; ++i) {
+    const bool isRejection = i >= 30 && i < 70 && i % 2 == 0;
+    const std::string fields = isRejection ? R"("hint":4)" : base::text(R"("beat":)", i);
+    const std::string body = base::text(R"({"_call":)", i, ",", fields, "}");
+    recording.steps.push_back({.received = {.id = i, .type = "reply", .body = body}});
+  }
+  EXPECT_THAT(storyOf(recording),
+              testing::Contains(testing::EndsWith(
+                  "These messages repeat: reply {hint:4} reaches n0 20 times.")));
+}
+
+TEST(Story, AdviceForGoLabUsesNoWordOfTheProtocol) {
+  Recording recording = {.plan = {.declared = {.snapshots = true}},
+                         .schedule = {.nodes = 3},
+                         .steps = {{.wake = 1, .isRestart = true}},
+                         .isGoLab = true};
+  for (int rule = 0; rule <= static_cast<int>(Rule::Unsupported); ++rule) {
+    recording.failure = Failure{static_cast<Rule>(rule)};
+    if (recording.failure->rule == Rule::Answers) continue;  // only a store breaks it
+    EXPECT_THAT(core::adviceFor(recording),
+                testing::Not(testing::ContainsRegex("`|client|error 11|null")));
+  }
+}
+
 TEST(Story, LongValueHidesNoLaterField) {
   const std::string body = R"({"type":"append","entries":[")" + std::string(300, 'x') +
                            R"("],"leader_commit":7})";

@@ -41,7 +41,8 @@ std::string Stepper::readOutputs(Node& process, int node, RecordedStep* recorded
     const Reading reading = process.read();
     if (!reading.accident.empty()) {
       failure.isAccident = !reading.isRepeatable;
-      if (reading.isRepeatable) failure.rule = Rule::Crash;
+      failure.rule =
+          reading.rule.value_or(reading.isRepeatable ? Rule::Crash : Rule::Protocol);
       return excerpt(reading.accident, 400);
     }
     bytes += reading.line.size();

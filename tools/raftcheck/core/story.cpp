@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <functional>
 #include <map>
 #include <optional>
 #include <span>
@@ -21,6 +22,7 @@ using base::text;
 constexpr std::size_t kMaxStoryEvents = 100;
 constexpr std::size_t kMaxEndingEvents = 10;
 constexpr std::size_t kMaxListedParts = 6;
+constexpr int kMinQuotedArrivals = 10;
 
 // Returns "a, b and c".
 std::string listed(std::vector<std::string> parts) {
@@ -47,6 +49,36 @@ bool showsSnapshot(const Recording& recording) {
          std::ranges::any_of(recording.steps, [](const RecordedStep& step) {
            return step.state ? step.state->compacted > 0 : step.wake.has_value();
          });
+}
+
+// Quotes the messages that arrive most often in these steps, because a node that retries
+// on a timer may be stuck on a message that appears in no other event of the story.
+std::string describeRepeats(std::span<const RecordedStep> steps) {
+  struct Repeat {
+    int arrivals = 0;
+    NodeSet receivers = 0;
+  };
+  std::map<std::string, Repeat> byMessage;
+  for (const RecordedStep& step : steps) {
+    if (step.received.id < 0) continue;
+    Repeat& repeat = byMessage[describeMessage(step.received.type, step.received.body)];
+    ++repeat.arrivals;
+    repeat.receivers |= only(step.node);
+  }
+  std::multimap<int, std::string, std::greater<>> ranked;
+  for (const auto& [message, repeat] : byMessage) {
+    if (repeat.arrivals < kMinQuotedArrivals) continue;
+    ranked.emplace(repeat.arrivals,
+                   text(message, " reaches ", namesOf(repeat.receivers)));
+  }
+  std::string out;
+  std::size_t quoted = 0;
+  for (const auto& [arrivals, what] : ranked) {
+    if (quoted++ == kMaxListedParts) break;
+    out += text(out.empty() ? " These messages repeat: " : "; ", what, " ", arrivals,
+                " times");
+  }
+  return out.empty() ? out : out + ".";
 }
 
 class Storyteller {
@@ -138,6 +170,8 @@ class Storyteller {
     std::string sentence =
         text("In the next ", end - next_, " steps, until ", steps_[end - 1].time,
              " ms, the nodes send ", parts.empty() ? "nothing" : listed(parts), ".");
+    if (recording_.endingStep && next_ >= *recording_.endingStep)
+      sentence += describeRepeats(std::span(steps_).subspan(next_, end - next_));
     skipUntil(end);
     for (int node = 0; node < recording_.schedule.nodes; ++node) {
       const std::optional<State>& state = states_[static_cast<std::size_t>(node)];
@@ -165,6 +199,8 @@ class Storyteller {
     const std::optional<Failure>& failure = recording_.failure;
     if (failure && failure->rule == Rule::Crash && failure->step == next_)
       return text(out, " Your code crashes in this step.");
+    if (failure && failure->rule == Rule::Misuse && failure->step == next_)
+      return text(out, " The test stops in this step.");
     if (!step.crashes) return out;
     out += text(" Then n", step.node, " crashes");
     if (step.countedLines + 1 < step.output.size())
@@ -286,6 +322,38 @@ bool keepsLeader(const Recording& recording) {
   return hasLeader;
 }
 
+// Returns a rule's advice for a user whose service and state reports are raftcheck's own.
+std::string goLabAdviceFor(Rule rule) {
+  switch (rule) {
+    case Rule::Determinism:
+      return "Your Raft may be correct, but --go-lab does not support one that depends "
+             "on "
+             "files, the network or the process ID. An untested Go can also cause this.";
+    case Rule::Linearizability:
+      return "Send an entry on applyCh only when it is committed, and let Start return "
+             "false only if it has appended nothing. A write can also be lost by a "
+             "mistake in elections or replication.";
+    case Rule::Progress:
+      return "A leader must retry with earlier entries after a rejection, commit an "
+             "entry "
+             "of its term once a majority holds it, and send that entry on applyCh.";
+    case Rule::BoundedStorage:
+      return "Snapshot must shorten the log and save it, on followers too.";
+    case Rule::StateMachineSafety:
+    case Rule::CommitWithinLog:
+    case Rule::LeaderCompleteness:
+    case Rule::LogMatching:
+    case Rule::EntriesKept:
+    case Rule::LogsConverge:
+      return text(
+          textOf(rule).advice,
+          " If the logs in this story are not your Raft's logs, --go-lab has "
+          "misread your struct, and your Raft may be correct; use --ignore-state.");
+    default:
+      return std::string(textOf(rule).advice);
+  }
+}
+
 // Breaks `sentence` at spaces. The first line starts with `label`; others are indented.
 std::string wrapped(std::string_view label, std::string_view sentence) {
   constexpr std::size_t kMaxColumns = 100;
@@ -309,7 +377,8 @@ std::vector<StoryItem> tell(const Recording& recording) {
 
 std::string adviceFor(const Recording& recording) {
   const Rule rule = recording.failure->rule;
-  std::string advice(textOf(rule).advice);
+  const bool isGoLab = recording.isGoLab;
+  std::string advice = isGoLab ? goLabAdviceFor(rule) : std::string(textOf(rule).advice);
   if (isProtocolError(rule) || rule == Rule::Declaration) return advice;
   if (recording.plan.options.until == Milestone::Store && recording.schedule.nodes == 1) {
     return std::string(textOf(Rule::Answers).advice);
@@ -317,9 +386,9 @@ std::string adviceFor(const Recording& recording) {
   if (rule == Rule::Progress && !keepsLeader(recording)) {
     advice = text(
         "If no leader is elected, check that election timeouts are random, that a node "
-        "clears its vote when the term rises, and that every `done` names the next "
-        "`wake`; see the chapter \"",
-        textOf(Rule::StableLeader).chapterTitle, "\". ", advice);
+        "clears its vote when the term rises, and that ",
+        isGoLab ? "a failed election is repeated" : "every `done` names the next `wake`",
+        "; see the chapter \"", textOf(Rule::StableLeader).chapterTitle, "\". ", advice);
   }
   // Shrinking has removed the crashes and copies that the failure does not need.
   const auto isRepeated = [](const Call& call) { return call.copies > 1; };
@@ -330,20 +399,23 @@ std::string adviceFor(const Recording& recording) {
         advice;
   }
   if (std::ranges::any_of(recording.steps, &RecordedStep::isRestart)) {
-    advice =
-        "Store and sync the term, the vote and the log before you send a message that "
-        "depends on them, and load them in `init`. " +
-        advice;
+    advice = text(isGoLab ? "Save" : "Store and sync",
+                  " the term, the vote and the log before you send a message that "
+                  "depends on them, and load them in ",
+                  isGoLab ? "Make. " : "`init`. ", advice);
   }
   if (rule != Rule::BoundedStorage && rule != Rule::ElectionSafety &&
       showsSnapshot(recording)) {
-    advice =
-        "A snapshot holds its last index and term, the keys, and each client's last "
-        "result; store it in the same sync as the shortened log. A late snapshot or "
-        "append must not undo later entries, and a lost snapshot must be sent again. " +
-        advice;
+    advice = text(
+        isGoLab ? "Save a snapshot, its last index and term, and the shortened log "
+                  "together. "
+                : "A snapshot holds its last index and term, the keys, and each client's "
+                  "last result; store it in the same sync as the shortened log. ",
+        "A late snapshot or append must not undo later entries, and a lost snapshot "
+        "must be sent again. ",
+        advice);
   }
-  if (!recording.plan.hasReports && recording.schedule.nodes > 1) {
+  if (!isGoLab && !recording.plan.hasReports && recording.schedule.nodes > 1) {
     advice += " If the node reports its `state`, a failure appears closer to its cause.";
   }
   return advice;

@@ -3,7 +3,6 @@
 #include <fcntl.h>
 #include <sys/wait.h>
 
-#include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <deque>
@@ -11,9 +10,11 @@
 #include <fstream>
 #include <utility>
 
+#include "base/text.hpp"
 #include "raftcheck/driver/embedded.hpp"
 #include "raftcheck/driver/process_node.hpp"
 #include "raftcheck/driver/progress.hpp"
+#include "raftcheck/driver/result.hpp"
 #include "raftcheck/driver/text.hpp"
 
 namespace raftcheck {
@@ -21,12 +22,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// golab/builder/runtime.go explains why other versions are refused.
-constexpr std::string_view kGoVersions[] = {"go1.23.", "go1.24.", "go1.25.", "go1.26."};
-constexpr const char* kGoRemedy =
-    "; put Go 1.23 to 1.26 first on the PATH (Debian 13: apt install golang-go; "
-    "Debian 12: add bookworm-backports to apt's sources, then apt install -t "
-    "bookworm-backports golang-go)";
+// The versions of Go 1 with which the check raftcheck-go-lab has passed. Later ones are
+// tried, because golab/builder refuses a Go to which one of its edits does not apply.
+constexpr int kOldestGo = 23;
+constexpr int kNewestTestedGo = 27;
+constexpr const char* kTestedToolchain = "GOTOOLCHAIN=go1.27.3";
 // The user's settings must not add threads to the node, or let Go rewrite go.mod.
 constexpr const char* kGoSettings =
     "export CGO_ENABLED=0 GOFLAGS=-buildvcs=false GOWORK=off GO111MODULE=on "
@@ -45,29 +45,47 @@ class GoLabBuild {
   }
 
   // Returns what went wrong, or nothing.
-  std::string run(const fs::path& lab, std::string_view milestone) {
-    if (!shell("go version 2>&1")) {
-      return "--go-lab cannot run Go (" + firstLine_ + ")" + kGoRemedy;
-    }
-    if (std::ranges::none_of(kGoVersions, [&](std::string_view version) {
-          return firstLine_.find(version) != std::string::npos;
-        })) {
-      return "--go-lab does not support " + firstLine_ + kGoRemedy;
-    }
+  std::string run(const fs::path& lab, const Options& options) {
+    if (std::string error = checkGo(); !error.empty()) return error;
     if (!unpack()) return "cannot write to " + folder_.string() + "; free some space";
     ProgressLine progress;
     progress.show("Building the node; the first build also compiles Go's library. ");
+    const std::string milestone(options.until ? nameOf(*options.until) : "");
     if (shell("cd golab && go build -ldflags=-w -o build ./builder && " +
-              shellWords({"./build", lab, std::string(milestone), program()}))) {
+              shellWords({"./build", lab, milestone,
+                          options.ignoresState ? "true" : "false", kTestedToolchain,
+                          program()}))) {
       return "";
     }
-    return firstLine_.empty() ? "Go cannot build the node; fix the errors above"
-                              : firstLine_;
+    if (!lastLine_.empty()) return lastLine_;
+    return base::text(
+        "Go cannot build a part of raftcheck; see the errors above, or set ",
+        kTestedToolchain);
   }
 
   fs::path program() const { return folder_ / "node"; }
 
  private:
+  std::string checkGo() {
+    const std::string remedy = base::text(
+        "; put Go 1.", kOldestGo,
+        " or later first on the PATH (Debian 13: apt install golang-go; Debian 12: add "
+        "bookworm-backports to apt's sources, then apt install -t bookworm-backports "
+        "golang-go), or with Go 1.21 or later, set ",
+        kTestedToolchain);
+    if (!shell("go version 2>&1")) {
+      return "--go-lab cannot run Go (" + lastLine_ + ")" + remedy;
+    }
+    const std::size_t at = lastLine_.find(" go1.");
+    const int version = at == std::string::npos ? 0 : std::atoi(&lastLine_[at + 5]);
+    if (version < kOldestGo) return "--go-lab does not support " + lastLine_ + remedy;
+    if (version > kNewestTestedGo) {
+      printError(base::text("warning: --go-lab is untested with Go 1.", version,
+                            "; confirm any failure with ", kTestedToolchain));
+    }
+    return "";
+  }
+
   bool unpack() const {
     for (const auto& [name, text] : embeddedFiles()) {
       if (!name.starts_with("golab/")) continue;
@@ -84,17 +102,18 @@ class GoLabBuild {
                                " && exec > output && " + command;
     const int status = std::system(script.c_str());
     isInterrupted_ = WIFSIGNALED(status) && WTERMSIG(status) == SIGINT;
-    firstLine_.clear();
-    std::getline(std::ifstream(folder_ / "output"), firstLine_);
+    lastLine_.clear();
+    std::ifstream output(folder_ / "output");
+    for (std::string line; std::getline(output, line);) lastLine_ = line;
     return status == 0;
   }
 
   const fs::path folder_;
-  std::string firstLine_;  // of the last command's standard output
+  std::string lastLine_;  // of the last command's standard output
   bool isInterrupted_ = false;
 };
 
-// Turns the line with which golab/node reports a panic or a deadlock into an accident.
+// Turns the line with which golab/node reports its own end into an accident.
 class GoLabNode : public Node {
  public:
   explicit GoLabNode(Node& process) : process_(process) {}
@@ -107,13 +126,26 @@ class GoLabNode : public Node {
 
   Reading read() override {
     Reading reading = process_.read();
-    const bool isRepeatable = reading.line.starts_with("fail ");
-    if (!isRepeatable && !reading.line.starts_with("abandon ")) return reading;
-    return {.accident = reading.line.substr(reading.line.find(' ') + 1),
-            .isRepeatable = isRepeatable};
+    for (const auto& [prefix, rule, isRepeatable] : kLastWords) {
+      if (!reading.line.starts_with(prefix)) continue;
+      return {.accident = reading.line.substr(prefix.size()),
+              .isRepeatable = isRepeatable,
+              .rule = rule};
+    }
+    return reading;
   }
 
  private:
+  struct LastWord {
+    std::string_view prefix;
+    Rule rule;
+    bool isRepeatable;
+  };
+  static constexpr LastWord kLastWords[] = {{"crash ", Rule::Crash, true},
+                                            {"fail ", Rule::Misuse, true},
+                                            {"abandon ", Rule::Misuse, false},
+                                            {"unsupported ", Rule::Unsupported, false}};
+
   Node& process_;
 };
 
@@ -150,8 +182,7 @@ std::string buildGoLab(const std::string& directory, const Options& options,
   }
   if (!error.empty()) return "";
   GoLabBuild build(folder);
-  error = build.run(fs::canonical(directory, ignored),
-                    options.until ? nameOf(*options.until) : "");
+  error = build.run(fs::canonical(directory, ignored), options);
   if (!error.empty()) return "";
   // Only this descriptor keeps the program, so no file remains however the test ends.
   return "/proc/self/fd/" + std::to_string(open(build.program().c_str(), O_RDONLY));
@@ -160,6 +191,20 @@ std::string buildGoLab(const std::string& directory, const Options& options,
 std::unique_ptr<Cluster> newGoLabCluster(const std::string& program,
                                          std::chrono::seconds timeout) {
   return std::make_unique<GoLabCluster>(newProcessCluster({program}, timeout));
+}
+
+void adaptToGoLab(Recording& recording) {
+  recording.isGoLab = true;
+  Failure& failure = *recording.failure;
+  if (failure.rule == Rule::Unsupported) failure.printed.clear();
+  if (failure.rule != Rule::Protocol) return;
+  // An accident is a hang or a flood. Any other invalid output is golab/node's own.
+  failure.rule = failure.isAccident ? Rule::Misuse : Rule::Unsupported;
+  if (failure.isAccident) return;
+  failure.message =
+      "--go-lab does not support this Raft, which may be correct; please "
+      "report this error of raftcheck's own node: " +
+      failure.message;
 }
 
 std::vector<std::string> untestedInGoLab(Plan plan) {
@@ -171,6 +216,11 @@ std::vector<std::string> untestedInGoLab(Plan plan) {
     sentences.emplace_back(
         "Long logs were not tested; they need Snapshot and ApplyMsg as in the labs since "
         "2021.");
+  }
+  if (!plan.options.until && !plan.options.ignoresState) {
+    sentences.push_back(
+        base::text("Some rules on logs were not checked; they need --until ",
+                   lacksSnapshots ? "persistence." : "snapshots."));
   }
   sentences.emplace_back(
       "Races between locks are never tested; also run the lab's tests with -race.");

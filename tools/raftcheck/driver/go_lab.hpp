@@ -10,6 +10,7 @@
 
 #include "raftcheck/core/node.hpp"
 #include "raftcheck/core/plan.hpp"
+#include "raftcheck/core/recording.hpp"
 #include "raftcheck/driver/files.hpp"
 
 namespace raftcheck {
@@ -22,6 +23,9 @@ std::string buildGoLab(const std::string& directory, const Options& options,
 /// Returns a cluster of such nodes. The guardian must be running.
 std::unique_ptr<Cluster> newGoLabCluster(const std::string& program,
                                          std::chrono::seconds timeout);
+
+/// Restates a recording's failure for a learner who did not write the protocol's code.
+void adaptToGoLab(Recording& recording);
 
 /// Like `untested`, for a learner who declares no features.
 std::vector<std::string> untestedInGoLab(Plan plan);

@@ -110,8 +110,10 @@ std::string replayCommand(const std::string& name, const Arguments& arguments) {
   return shellWords(words);
 }
 
-// A run in which the nodes only started has nothing to watch or to replay.
+// A run in which the nodes only started has nothing to watch or to replay, and neither
+// has one that ended at an unsupported design.
 bool isWorthSaving(const Recording& recording) {
+  if (recording.failure->rule == Rule::Unsupported) return false;
   return !recording.schedule.events.empty() || recording.endingStep;
 }
 
@@ -142,8 +144,10 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
     // Otherwise each Python process iterates over a set of strings in another order.
     setenv("PYTHONHASHSEED", "0", /*overwrite=*/0);
     if (isGoLab) {
-      goLabNode =
-          buildGoLab(arguments.goLab, saved ? saved->options : arguments.options, error);
+      Options options = saved ? saved->options : arguments.options;
+      // A replay cannot follow the node's advice to use --ignore-state.
+      if (saved) options.ignoresState = true;
+      goLabNode = buildGoLab(arguments.goLab, options, error);
       if (!error.empty()) return refuse(error);
     }
     if (!guardian::start()) return refuse("cannot start a process; check `ulimit -u`");
@@ -154,6 +158,7 @@ int testAndReport(const std::string& name, Arguments arguments, MakeCluster make
   }
 
   TestResult result{.verdict = test(arguments, saved, makeCluster)};
+  if (isGoLab && result.verdict.failed) adaptToGoLab(*result.verdict.failed);
   if (result.verdict.failed && isWorthSaving(*result.verdict.failed)) {
     result.replayCommand = replayCommand(name, arguments);
     result.files =

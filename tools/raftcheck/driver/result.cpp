@@ -7,6 +7,7 @@
 
 #include "raftcheck/core/json.hpp"
 #include "raftcheck/core/report.hpp"
+#include "raftcheck/core/story.hpp"
 #include "raftcheck/driver/go_lab.hpp"
 #include "raftcheck/driver/text.hpp"
 
@@ -47,11 +48,12 @@ void printPass(const Arguments& arguments, const Verdict& verdict) {
   }
 }
 
-void printProtocolError(const Failure& failure) {
+void printProtocolError(const Recording& recording) {
+  const Failure& failure = *recording.failure;
   std::string message = failure.message;
   if (failure.rule == Rule::Determinism) {
     message.append(message.ends_with('.') ? " " : ". ")
-        .append(textOf(failure.rule).advice);
+        .append(core::adviceFor(recording));
   }
   printError(message);
   const std::vector<std::string> lines = lastLines(failure.printed, kMaxPrintedLines);
@@ -61,15 +63,21 @@ void printProtocolError(const Failure& failure) {
   }
 }
 
-// After a crash, the message and what the node printed go to standard error.
+// Returns whether a node's process ended in a way that was shrunk to a story.
+bool endsProcess(const Failure& failure) {
+  return failure.rule == Rule::Crash ||
+         (failure.rule == Rule::Misuse && !failure.isAccident);
+}
+
+// If a process ended, the message and what the node printed go to standard error.
 void printStory(const Recording& recording) {
   const Failure& failure = *recording.failure;
   const std::string text = describeFailure(recording);
   for (std::size_t start = 0, end; start < text.size(); start = end + 1) {
     end = std::min(text.find('\n', start), text.size());
     const std::string line = text.substr(start, end - start);
-    if (failure.rule == Rule::Crash && line == failure.message) {
-      printProtocolError(failure);
+    if (endsProcess(failure) && line == failure.message) {
+      printProtocolError(recording);
     } else {
       printLine(line);
     }
@@ -175,15 +183,15 @@ int exitStatusOf(const Verdict& verdict) {
 void printResult(const Arguments& arguments, const TestResult& result) {
   const std::optional<Recording>& failed = result.verdict.failed;
   const bool isError = failed && isProtocolError(failed->failure->rule);
-  const bool hasCrashStory = isError && failed->failure->rule == Rule::Crash &&
+  const bool hasErrorStory = isError && endsProcess(*failed->failure) &&
                              !failed->schedule.events.empty() && !arguments.isJson;
-  if (isError && !hasCrashStory) printProtocolError(*failed->failure);
+  if (isError && !hasErrorStory) printProtocolError(*failed);
   if (arguments.isJson) {
     printLine(jsonOf(arguments, result));
   } else if (!failed) {
     printPass(arguments, result.verdict);
   } else {
-    if (!isError || hasCrashStory) printStory(*failed);
+    if (!isError || hasErrorStory) printStory(*failed);
     printNextSteps(result);
   }
 }

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import json
+import os
 import re
+import shlex
 import shutil
 from collections.abc import Iterator
 from pathlib import Path
@@ -12,7 +14,12 @@ from typing import Any
 
 import pytest
 
+from book.checks import raftcheck as checks
+from book.checks.outcome import Context, Outcome
+from book.common.paths import ROOT
 from book.raftcheck import program
+
+UNTESTED_GO = re.compile(r"raftcheck: warning: --go-lab is untested with .*\n")
 
 
 class Lab:
@@ -22,6 +29,7 @@ class Lab:
         self.raftcheck = raftcheck
         self.root: Path = raftcheck.folder / "my lab"
         self.source = self.root / "src"
+        self.warnings: list[str] = []  # of the last test
         shutil.copytree(program.SOURCE / "tests" / "threaded", self.source)
 
     def files(self) -> dict[Path, bytes | bool]:
@@ -38,7 +46,24 @@ class Lab:
         self.raftcheck.environment["VARIATION"] = variation
         done: CompletedProcess[str] = self.raftcheck("--go-lab", self.root.name, *options)
         assert self.files() == before
+        # These tests must also run with a Go that is newer than raftcheck.
+        self.warnings = UNTESTED_GO.findall(done.stderr)
+        done.stderr = UNTESTED_GO.sub("", done.stderr)
         return done
+
+    def add(self, name: str, text: str) -> None:
+        (self.source / "raft" / name).write_text(f"package raft\n{text}")
+
+    def wrap_snapshots(self, imports: str, wrap: str, unwrap: str) -> None:
+        """Saves and loads each snapshot, `b`, through these Go expressions."""
+        self.replace("Image: disk.ReadSnapshot()", "Image: unwrap(disk.ReadSnapshot())")
+        self.replace("Save(state, m.Image)", "Save(state, wrap(m.Image))")
+        self.add(
+            "wrap.go",
+            f"""import "{imports}"
+            func wrap(b []byte) []byte {{ return {wrap} }}
+            func unwrap(b []byte) []byte {{ return {unwrap} }}""",
+        )
 
     def passes(self, *options: str, variation: str = "") -> str:
         done = self.test("--runs=5", *options, variation=variation)
@@ -49,6 +74,23 @@ class Lab:
         done = self.test(*options)
         assert (done.returncode, done.stdout, done.stderr.count("\n")) == (2, "", 1), done
         return done.stderr
+
+    def unsupported(self, *options: str) -> str:
+        line = self.refusal("--runs=5", *options)
+        assert "a design that --go-lab does not support; " in line
+        return line
+
+
+def pretend_go(version: str, folder: Path) -> str:
+    """Returns a PATH whose Go is the real one, but claims to be this version."""
+    (folder / "go").write_text(
+        f"""#!/bin/sh
+        [ "$1" = version ] || exec {shlex.quote(shutil.which("go") or "")} "$@"
+        echo go: downloading a toolchain >&2
+        echo go version {version} linux/amd64"""
+    )
+    (folder / "go").chmod(0o755)
+    return f"{folder}:{os.environ['PATH']}"
 
 
 @pytest.fixture
@@ -65,6 +107,7 @@ def test_a_correct_raft_passes_with_crashes_and_snapshots(lab: Lab) -> None:
     assert result["crashes"] > 0 and result["results"] > 1000
     untested = " ".join(result["untested"])
     assert "Races" in untested and "declare" not in untested
+    assert "they need --until snapshots" in untested
 
 
 def test_a_failure_is_shrunk_readable_and_repeatable(lab: Lab) -> None:
@@ -85,6 +128,15 @@ def test_a_failure_is_shrunk_readable_and_repeatable(lab: Lab) -> None:
     assert '"ExchangeReply"' in lab.raftcheck.shell(f"{node} < {inputs}").stdout
 
 
+def test_the_last_command_of_the_manual_checks_logs(lab: Lab) -> None:
+    manual = (ROOT / "docs" / "reference" / "raftcheck-go-lab.rst").read_text()
+    options = re.findall(r"--go-lab ~/6.5840(.*)#", manual)[-1].split()
+    # Otherwise a late message that is older than the snapshot causes a panic first.
+    lab.replace('variation == "late-message"', "theirs.end() >= max(m.Base, m.Commit)")
+    done = lab.test(*options, "--runs=50", "--json")
+    assert (done.returncode, json.loads(done.stdout)["failure"]["rule"]) == (1, "entries-kept")
+
+
 @pytest.mark.parametrize(
     ("variation", "milestone"),
     [
@@ -102,6 +154,8 @@ def test_an_unfinished_raft_passes_its_milestone(lab: Lab, variation: str, miles
 def test_a_crash_keeps_only_what_was_saved_before_it(lab: Lab, variation: str) -> None:
     failure = json.loads(lab.test("--json", variation=variation).stdout)["failure"]
     assert "restarts" in " ".join(failure["story"])
+    advice = json.loads((lab.raftcheck.folder / failure["trace"]).read_text())["failure"]["advice"]
+    assert "load them in Make" in advice and not re.search("`|client|error 11", advice)
 
 
 @pytest.mark.parametrize(
@@ -117,6 +171,9 @@ def test_a_crash_keeps_only_what_was_saved_before_it(lab: Lab, variation: str) -
 def test_an_accident_is_named_with_its_place(lab: Lab, variation: str, expected: str) -> None:
     done = lab.test("--timeout=120", variation=variation)
     assert done.returncode == 2 and re.match(rf"raftcheck: n\d {expected}", done.stderr), done
+    [trace] = lab.raftcheck.folder.glob("*/trace.json")
+    title = "Your node crashed" if variation == "panic" else "Your Raft hangs or misuses"
+    assert json.loads(trace.read_text())["title"].startswith(title)
 
 
 @pytest.mark.parametrize(
@@ -134,6 +191,7 @@ def test_a_misuse_of_the_interface_is_named(lab: Lab, old: str, new: str, expect
     lab.replace(old, new)
     done = lab.test()
     assert done.returncode == 2 and re.search(expected, done.stderr), done
+    assert not re.search("node crashed|code crashes|out of range", " ".join(done.stdout.split()))
 
 
 def test_the_oldest_layout_needs_no_module_and_no_snapshots(lab: Lab) -> None:
@@ -143,6 +201,7 @@ def test_the_oldest_layout_needs_no_module_and_no_snapshots(lab: Lab) -> None:
     lab.replace(") Snapshot(", ") Trim(")
     lab.replace("go func() {", "peer, end := peer, end; go func() {")
     assert "Long logs were not tested" in lab.passes()
+    assert "use --until persistence" in lab.unsupported("--until=snapshots")
 
 
 def test_the_newest_layout_may_annotate_and_keep_an_unused_method(lab: Lab) -> None:
@@ -187,6 +246,80 @@ def test_a_log_that_is_not_recognized_causes_no_accusation(lab: Lab) -> None:
     assert "use --until commit" in lab.refusal("--until=replication")
 
 
+def test_make_may_have_options_and_the_persister_further_methods(lab: Lab) -> None:
+    lab.replace("out chan ApplyMsg) *Member", "out chan ApplyMsg, _ ...func(*Member)) *Member")
+    lab.replace("m.disk.Save(", "m.disk.Keep(")
+    lab.add("keep.go", "func (p *Persister) Keep(a, b []byte) { p.parts = [2][]byte{a, b} }")
+    lab.passes("--runs=9")
+
+
+def test_a_saved_snapshot_may_have_a_header_and_a_trailer(lab: Lab) -> None:
+    lab.wrap_snapshots("bytes", '[]byte("<<" + string(b) + ">>")', 'bytes.Trim(b, "<>")')
+    # The service must find the snapshot, because the Raft does not send it after a restart.
+    lab.replace("go m.deliver", "m.Commit = m.Base; go m.deliver")
+    lab.passes("--until=snapshots", "--runs=9")
+
+
+def test_a_snapshot_may_be_saved_as_a_part_of_the_state(lab: Lab) -> None:
+    lab.replace('[]byte  `json:"-"`', "[]byte")
+    lab.replace("Save(state, m.Image)", "Save(state, nil)")
+    lab.passes("--until=snapshots", "--runs=9")
+
+
+def test_an_encoded_snapshot_is_unsupported_and_the_remedy_works(lab: Lab) -> None:
+    decode = "func() []byte { b, _ = hex.AppendDecode(nil, b[min(1, len(b)):]); return b }()"
+    lab.wrap_snapshots("encoding/hex", "hex.AppendEncode([]byte{1}, b)", decode)
+    assert "use --until persistence" in lab.unsupported()
+    lab.passes("--until=persistence")
+
+
+def test_wrapped_commands_are_unsupported_and_the_remedy_works(lab: Lab) -> None:
+    lab.replace("text.(string)}", "[]byte(text.(string)), nil}")
+    lab.replace("Command: m.Log[last-m.Base].Text", "Command: textOf(m.Log[last-m.Base])")
+    lab.replace("Text any", "Text []byte; Note any")
+    lab.add("text.go", "func textOf(entry Entry) string { return string(entry.Text) }")
+    assert "use --ignore-state" in lab.unsupported()
+    lab.passes("--ignore-state")
+
+
+@pytest.mark.parametrize(
+    ("edits", "expected"),
+    [
+        ({"Snapshot: m.Image": "Snapshot: append([]byte{1}, m.Image...)"}, "wraps the snapshots"),
+        ({"m.peers[peer] = end": "copied := *end; m.peers[peer] = &copied"}, "copy of a ClientEnd"),
+        (
+            {"(theirs, reply *State) {": "(sent any, reply *State) { theirs := sent.(*State)"},
+            "arguments of Exchange as an interface",
+        ),
+        ({"parts [2][]byte": "parts *[2][]byte", "p.parts =": "*p.parts ="}, "zero value"),
+        (
+            {
+                "CommandIndex, SnapshotIndex,": "CommandIndex float64; SnapshotIndex,",
+                "CommandIndex: last": "CommandIndex: float64(last)",
+            },
+            "a type or value that raftcheck cannot handle",
+        ),
+    ],
+)
+def test_an_unsupported_design_is_not_called_a_bug(
+    lab: Lab, edits: dict[str, str], expected: str
+) -> None:
+    for old, new in edits.items():
+        lab.replace(old, new)
+    assert expected in lab.unsupported("--runs=20")
+
+
+def test_code_that_builds_only_without_our_edits_is_not_blamed(lab: Lab) -> None:
+    lab.add("clash.go", "var RaftcheckCandidate int")
+    done = lab.test()
+    assert done.returncode == 2 and "builds, but --go-lab does not support" in done.stderr, done
+
+
+def test_a_go_mod_that_needs_a_newer_go_gets_its_remedy(lab: Lab) -> None:
+    (lab.source / "go.mod").write_text("module threaded\ngo 1.99\n")
+    assert lab.refusal().endswith("; set GOTOOLCHAIN=go1.99.0\n")
+
+
 def test_a_wrong_directory_or_option_gets_one_line(lab: Lab) -> None:
     assert "omit ./node" in lab.refusal("--", "./node")
     assert "choose elections" in lab.refusal("--until=store")
@@ -196,11 +329,29 @@ def test_a_wrong_directory_or_option_gets_one_line(lab: Lab) -> None:
     assert "is not a directory" in lab.refusal()
 
 
-@pytest.mark.parametrize("version", ["go1.19.8", "go1.27.0", "not found"])
+@pytest.mark.parametrize("version", ["go1.19.8", "go1.22.2", "not found"])
 def test_an_unsupported_go_gets_one_line(lab: Lab, tmp_path: Path, version: str) -> None:
-    if version != "not found":
-        (tmp_path / "go").write_text(f"#!/bin/sh\necho go version {version} linux/amd64\n")
-        (tmp_path / "go").chmod(0o755)
-    lab.raftcheck.environment["PATH"] = str(tmp_path)
+    path = str(tmp_path) if version == "not found" else pretend_go(version, tmp_path)
+    lab.raftcheck.environment["PATH"] = path
     line = lab.refusal()
-    assert version in line and "first on the PATH" in line
+    assert version in line and "first on the PATH" in line and "GOTOOLCHAIN=" in line
+
+
+@pytest.mark.parametrize(("version", "warnings"), [("go1.27.0", 0), ("go1.100rc1", 1)])
+def test_only_a_go_after_the_tested_ones_gets_a_warning(
+    lab: Lab, tmp_path: Path, version: str, warnings: int
+) -> None:
+    lab.raftcheck.environment["PATH"] = pretend_go(version, tmp_path)
+    lab.passes("--until=elections", "--runs=1")
+    assert len(lab.warnings) == warnings
+
+
+@pytest.mark.parametrize(("version", "passed"), [("go1.22.2", 0), ("go1.100.0", 7)])
+def test_the_check_is_skipped_only_for_an_old_go(
+    built: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch, version: str, passed: int
+) -> None:
+    monkeypatch.setenv("PATH", pretend_go(version, tmp_path))
+    monkeypatch.setattr(program, "build", lambda: built)
+    monkeypatch.setattr(checks.python_tests, "raftcheck_tests", lambda *_: Outcome(passed=7))
+    outcome = checks.go_lab(Context())
+    assert (outcome.passed, bool(outcome.skipped)) == (passed, not passed)

@@ -19,7 +19,7 @@ const mainSource = `package main
 import node %q
 import raft %q
 
-func main() { node.Run(raft.Make, raft.RaftcheckCandidate, %q, %t) }
+func main() { node.Run(raft.Make, raft.RaftcheckCandidate, %q, %t, %t) }
 `
 
 var makeFunction = regexp.MustCompile(`(?m)^\s*func\s+Make\s*\(`)
@@ -81,7 +81,7 @@ func listPackages(raft string) (packages []goPackage) {
 }
 
 // connect adds the package node and a main package below the Raft, and returns the main file.
-func (l lab) connect(files overlay, milestone string) string {
+func (l lab) connect(files overlay, milestone string, ignoresState bool) string {
 	node := filepath.Join(l.raft, "raftchecknode")
 	for _, source := range must(filepath.Glob("node/*.go")) {
 		// The constraint overrides the older language version of the learner's go.mod.
@@ -111,13 +111,13 @@ func (l lab) connect(files overlay, milestone string) string {
 		files[filepath.Join(pkg.Dir, "raftchecknode.go")] = added
 	}
 	if !hooked[callHook] || !hooked[saveHook] {
-		refuse("the Raft in %s does not use the lab's ClientEnd.Call and Persister.Save; "+
-			"restore the lab's labrpc.go and persister.go", l.raft)
+		refuse("the Raft in %s does not use the lab's ClientEnd.Call and Persister.Save, "+
+			"which --go-lab needs; restore the lab's labrpc.go and persister.go", l.raft)
 	}
 	folder := filepath.Join(node, "main")
 	mainFile := filepath.Join(folder, "main.go")
 	files[mainFile] = fmt.Sprintf(mainSource, l.importPath(folder, node), l.importPath(folder, l.raft),
-		milestone, l.asksBeforeInstall())
+		milestone, ignoresState, l.asksBeforeInstall())
 	return mainFile
 }
 
@@ -157,6 +157,10 @@ func hookFor(pkg goPackage, function *ast.FuncDecl) string {
 	case name == "ClientEnd.Call" && len(parametersOf(function)) == 4:
 		return callHook
 	case strings.HasPrefix(name, "Persister.Save"):
+		return saveHook
+	// The learner may have added a method that saves, under any name.
+	case strings.HasPrefix(name, "Persister.") && function.Name.IsExported() &&
+		function.Type.Params.NumFields() > 0 && function.Type.Results == nil:
 		return saveHook
 	// A Raft may annotate the timeline of the lab's tester, which is not running.
 	case pkg.Name == "tester" && strings.Contains(name, "Annotat") && function.Type.Results == nil:

@@ -1,5 +1,5 @@
-// The edits of Go's standard library. They depend on its internals, so driver/go_lab.cpp accepts
-// only the versions of Go with which the check raftcheck-go-lab has passed.
+// The edits of Go's standard library. They depend on its internals, so driver/go_lab.cpp warns
+// about a Go that is newer than those with which the check raftcheck-go-lab has passed.
 //
 // testing/synctest cannot replace them: it does not count a goroutine that waits for a mutex as
 // blocked, does not reveal the next deadline, and leaves select random.
@@ -8,6 +8,7 @@ package main
 
 import (
 	"go/ast"
+	"os"
 	"path/filepath"
 	"strings"
 )
@@ -43,20 +44,25 @@ var replacements = []struct{ file, old, new string }{
 }
 
 func makeDeterministic(files overlay, goRoot string) {
-	const unknown = "%s differs from the released file; install an unmodified Go"
+	unknown := "--go-lab does not support this Go, because it cannot edit %s; set " + testedToolchain
 	files[filepath.Join(goRoot, "src/runtime/simulation.go")] = files.read("runtime/simulation.go")
 	for _, edit := range prologues {
 		path := filepath.Join(goRoot, "src", edit.file)
 		statements := map[string]string{edit.function: edit.statement}
-		if !files.prepend(path, func(function *ast.FuncDecl) string { return statements[nameOf(function)] }) {
+		if !exists(path) || !files.prepend(path, func(function *ast.FuncDecl) string { return statements[nameOf(function)] }) {
 			refuse(unknown, path)
 		}
 	}
 	for _, edit := range replacements {
 		path := filepath.Join(goRoot, "src", edit.file)
-		if strings.Count(files.read(path), edit.old) != 1 {
+		if !exists(path) || strings.Count(files.read(path), edit.old) != 1 {
 			refuse(unknown, path)
 		}
 		files[path] = strings.Replace(files.read(path), edit.old, edit.new, 1)
 	}
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

@@ -77,15 +77,32 @@ func settle() {
 			place = " in " + other.stack
 		}
 	}
-	abandon("is in a busy loop%s; make each round of the loop wait in time.Sleep, "+
-		"on a channel or on a sync.Cond", place)
+	abandon("is in a busy loop%s; --go-lab supports only loops that wait, so make each round wait "+
+		"in time.Sleep, on a channel or on a sync.Cond", place)
 }
 
 func reportPanic(value any) {
-	// Without a frame of the learner's, Go's own report says more.
 	if own := goroutines(false); len(own) > 0 {
-		fail("panicked in %s: %v", own[0].stack, value)
+		crash("panicked in %s: %v", own[0].stack, value)
 	}
+	if runsOnlyGlue() {
+		unsupported(fmt.Sprintf("has a type or value that raftcheck cannot handle (%v)", value),
+			"restore the lab's declarations of Make, ApplyMsg and Persister")
+	}
+	// The panic is in another package of the learner's, and Go's own report says more.
+}
+
+// runsOnlyGlue returns whether the caller's stack has only this package, reflect and the runtime.
+func runsOnlyGlue() bool {
+	callers := make([]uintptr, 100)
+	frames := runtime.CallersFrames(callers[:runtime.Callers(0, callers)])
+	for frame, _ := frames.Next(); frame.PC != 0; frame, _ = frames.Next() {
+		pkg, _, _ := strings.Cut(filepath.Base(frame.Function), ".")
+		if pkg != "raftchecknode" && pkg != "reflect" && pkg != "runtime" {
+			return false
+		}
+	}
+	return true
 }
 
 type goroutine struct {

@@ -18,12 +18,17 @@ var persister labPersister // It is nil while it is being loaded.
 
 var saved struct {
 	state, snapshot []byte
-	store           store // The contents of the snapshot.
+	store           store // The service's snapshot, wherever the Raft has saved it.
 }
 
 func loadPersister(pointer reflect.Type) reflect.Value {
 	saved.state, saved.snapshot = setup.State, setup.Snapshot
-	saved.store, _ = decodeStore(saved.snapshot)
+	saved.store = findStore(saved.snapshot, saved.state)
+	defer func() {
+		if recover() != nil {
+			unsupported("has a Persister whose zero value cannot save", "restore the lab's persister.go")
+		}
+	}()
 	loaded := reflect.New(pointer.Elem())
 	switch target := loaded.Interface().(type) {
 	case interface{ Save(_, _ []byte) }:
@@ -31,7 +36,7 @@ func loadPersister(pointer reflect.Type) reflect.Value {
 	case interface{ SaveStateAndSnapshot(_, _ []byte) }:
 		target.SaveStateAndSnapshot(bytes.Clone(saved.state), bytes.Clone(saved.snapshot))
 	default:
-		abandon("has a Persister without Save(state, snapshot); restore the lab's persister.go")
+		unsupported("has a Persister without Save(state, snapshot)", "restore the lab's persister.go")
 	}
 	persister = loaded.Interface().(labPersister)
 	return loaded
@@ -42,19 +47,30 @@ func Saved() {
 	if persister == nil {
 		return
 	}
-	state, snapshot := persister.ReadRaftState(), persister.ReadSnapshot()
-	if len(snapshot) == 0 && saved.store.Index > 0 && !bytes.Contains(state, saved.snapshot) {
+	hasNewState := storeRecord("state", &saved.state, persister.ReadRaftState())
+	hasNewSnapshot := storeRecord("snapshot", &saved.snapshot, persister.ReadSnapshot())
+	if !hasNewState && !hasNewSnapshot {
+		return
+	}
+	send("tester", `"type":"sync"`)
+	if hasNewSnapshot || !bytes.Contains(saved.snapshot, []byte(snapshotStart)) {
+		locateSnapshot(hasNewSnapshot)
+	}
+}
+
+// locateSnapshot updates saved.store after a save.
+func locateSnapshot(hasNewSnapshot bool) {
+	found := findStore(saved.snapshot, saved.state)
+	// Before the first snapshot, a Raft may save a header with nothing behind it.
+	if found.Index == 0 && hasNewSnapshot && len(saved.snapshot) > 0 && snapshotIndex > 0 {
+		unsupported("compresses or otherwise changes the snapshot that it saves",
+			"save the bytes that Snapshot received, or use --until persistence")
+	}
+	if found.Index == 0 && saved.store.Index > 0 {
 		fail("erased its saved snapshot, so a crash would lose the entries up to %d; "+
 			"pass the current snapshot to every Save, also after a restart", saved.store.Index)
 	}
-	hasNewState := storeRecord("state", &saved.state, state)
-	hasNewSnapshot := storeRecord("snapshot", &saved.snapshot, snapshot)
-	if hasNewSnapshot {
-		saved.store, _ = decodeStore(saved.snapshot)
-	}
-	if hasNewState || hasNewSnapshot {
-		send("tester", `"type":"sync"`)
-	}
+	saved.store = found
 }
 
 func storeRecord(key string, known *[]byte, data []byte) (isChanged bool) {

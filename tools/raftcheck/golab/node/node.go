@@ -32,6 +32,8 @@ var (
 	setup body    // The first input.
 	now   int64   // The virtual time in milliseconds.
 	raft  labRaft // It is nil until Make has returned.
+
+	compacts bool // Whether the service takes snapshots.
 )
 
 // The learner's global variables may use the clock and random numbers, so the first step begins
@@ -51,15 +53,19 @@ func init() {
 }
 
 // Run serves the tester until the input ends. It takes the learner's function Make, the learner's
-// constant for a candidate or nil, the milestone of --until or "", and whether the service should
-// call CondInstallSnapshot if that method exists.
-func Run(makeRaft, candidate any, milestone string, asksBeforeInstall bool) {
+// constant for a candidate or nil, the milestone of --until or "", whether raftcheck ignores the
+// state reports, and whether the service should call CondInstallSnapshot if that method exists.
+func Run(makeRaft, candidate any, milestone string, ignoresState, asksBeforeInstall bool) {
 	constructor := reflect.ValueOf(makeRaft)
 	locateSources(constructor)
 	checkInterface(constructor.Type())
 	// Before the lab's last part, a Raft may hold its mutex while it sends on applyCh, and a call
 	// of Snapshot would then deadlock.
-	compacts := (milestone == "" || milestone == "snapshots") && hasSnapshots(constructor.Type())
+	compacts = (milestone == "" || milestone == "snapshots") && hasSnapshots(constructor.Type())
+	if milestone == "snapshots" && !compacts {
+		unsupported("declares Snapshot or ApplyMsg differently from the labs since 2021", "use --until persistence")
+	}
+	checksLog = !ignoresState && milestone != "elections"
 	features := `["persistence"]`
 	if compacts {
 		features = `["persistence","snapshots"]`
@@ -71,7 +77,7 @@ func Run(makeRaft, candidate any, milestone string, asksBeforeInstall bool) {
 		if asksBeforeInstall {
 			installer, _ = raft.(conditionalInstaller)
 		}
-		applyAll(applyCh, compacts)
+		applyAll(applyCh)
 	}()
 	for {
 		finishStep()
@@ -80,7 +86,11 @@ func Run(makeRaft, candidate any, milestone string, asksBeforeInstall bool) {
 }
 
 func checkInterface(constructor reflect.Type) {
-	if constructor.NumIn() != 4 || constructor.NumOut() != 1 ||
+	required := constructor.NumIn()
+	if constructor.IsVariadic() {
+		required--
+	}
+	if required != 4 || constructor.NumOut() != 1 ||
 		constructor.In(0).Kind() != reflect.Slice || constructor.In(0).Elem().Kind() != reflect.Pointer ||
 		constructor.In(1) != reflect.TypeFor[int]() ||
 		constructor.In(2).Kind() != reflect.Pointer ||
@@ -88,7 +98,7 @@ func checkInterface(constructor reflect.Type) {
 		constructor.In(3).Kind() != reflect.Chan ||
 		!hasFields(constructor.In(3).Elem(), "CommandValid", "Command", "CommandIndex") ||
 		!constructor.Out(0).Implements(reflect.TypeFor[labRaft]()) {
-		abandon("does not have the lab's interface; " +
+		unsupported("does not have the lab's interface",
 			"restore the lab's declarations of Make, GetState, Start, ApplyMsg and Persister")
 	}
 }
@@ -113,8 +123,8 @@ func start(constructor reflect.Value) reflect.Value {
 	me := reflect.ValueOf(slices.Index(setup.NodeIDs, setup.NodeID))
 	applyCh := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, parameter(3).Elem()), 0)
 	arguments := []reflect.Value{makePeers(parameter(0)), me, loadPersister(parameter(2)), applyCh}
-	if len(saved.snapshot) > 0 {
-		install(saved.snapshot, saved.store.Index)
+	if saved.store.Index > 0 {
+		applied, snapshotIndex = findStore(saved.snapshot, saved.state), saved.store.Index
 	}
 	raft = constructor.Call(arguments)[0].Interface().(labRaft)
 	return applyCh

@@ -120,8 +120,16 @@ func flush() {
 // fail ends the node with a failure that raftcheck shrinks. The text follows the node's name.
 func fail(format string, arguments ...any) { exitWith("fail", format, arguments) }
 
-// abandon is like fail, for a failure that is too slow to shrink or that needs no story.
+// crash is like fail, for a panic.
+func crash(format string, arguments ...any) { exitWith("crash", format, arguments) }
+
+// abandon is like fail, for a failure that is too slow to shrink.
 func abandon(format string, arguments ...any) { exitWith("abandon", format, arguments) }
+
+// unsupported ends the test without a story, because the Raft may be correct.
+func unsupported(design, remedy string) {
+	exitWith("unsupported", "%s, a design that --go-lab does not support; %s", []any{design, remedy})
+}
 
 // driver/go_lab.cpp reads this line, which is not part of the protocol.
 func exitWith(verb, format string, arguments []any) {

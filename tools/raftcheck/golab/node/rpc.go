@@ -30,6 +30,9 @@ func makePeers(list reflect.Type) reflect.Value {
 
 // Call replaces the lab's ClientEnd.Call. It returns false if no reply arrives in time.
 func Call(peer any, method string, arguments, reply any) bool {
+	if peerNames[peer] == "" {
+		unsupported("uses a copy of a ClientEnd", "keep the pointers that Make receives")
+	}
 	callCount++
 	id := fmt.Sprint(setup.Seed, "-", callCount) // a reply may arrive after a restart
 	answer := make(chan []byte, 1)
@@ -85,6 +88,9 @@ func handlerFor(name string) reflect.Value {
 	handler := reflect.ValueOf(raft).MethodByName(name)
 	if !handler.IsValid() || handler.Type().NumIn() != 2 || handler.Type().In(1).Kind() != reflect.Pointer {
 		fail("has no handler for the RPC %s; write an exported method %[1]s(args, *reply)", name)
+	}
+	if handler.Type().In(0).Kind() == reflect.Interface {
+		unsupported("takes the arguments of "+name+" as an interface", "declare them as a pointer to a struct")
 	}
 	handlers[name] = handler
 	return handler

@@ -40,28 +40,31 @@ func answer(request command, fields string) {
 	}
 }
 
-func applyAll(applyCh reflect.Value, compacts bool) {
+func applyAll(applyCh reflect.Value) {
 	for message := range applyCh.Seq() {
 		field := message.FieldByName
 		if compacts && field("SnapshotValid").Bool() {
 			applySnapshot(integer(field("SnapshotTerm")), integer(field("SnapshotIndex")), field("Snapshot").Bytes())
 		} else if field("CommandValid").Bool() {
-			applyEntry(integer(field("CommandIndex")), field("Command"), compacts)
+			applyEntry(integer(field("CommandIndex")), field("Command"))
 		}
 	}
 }
 
-func applyEntry(index int, value reflect.Value, compacts bool) {
+func applyEntry(index int, value reflect.Value) {
 	// The lab tolerates a repeated entry before its last part, and in its earlier years.
 	if index <= applied.Index && (installer != nil || !compacts) {
 		return
 	}
 	if index != applied.Index+1 {
-		fail("sent entry %d on applyCh, where entry %d was due; send entries and snapshots in order "+
-			"from one goroutine, and save a snapshot together with its log", index, applied.Index+1)
+		fail("sent entry %d on applyCh, where entry %d was due; send snapshots and all entries, even "+
+			"no-ops, in order from one goroutine, and save a snapshot together with its log", index, applied.Index+1)
 	}
 	applied.Index = index
 	if request, ok := parseCommand(value); ok {
+		if applied.Commands == 0 {
+			verifyLogField(request)
+		}
 		answer(request, applied.apply(request))
 	}
 	if compacts && index%entriesPerSnapshot == 0 {
@@ -80,6 +83,10 @@ func applySnapshot(term, index int, snapshot []byte) {
 
 func install(snapshot []byte, index int) {
 	decoded, err := decodeStore(snapshot)
+	if err != nil && findStore(snapshot).Index > 0 {
+		unsupported("wraps the snapshots that it sends on applyCh",
+			"send exactly the bytes that Snapshot received, or use --until persistence")
+	}
 	if err != nil {
 		fail("gave the service an empty or altered snapshot; " +
 			"keep the bytes that Snapshot received in every save, and load them after a restart")

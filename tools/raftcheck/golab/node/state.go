@@ -31,6 +31,7 @@ var (
 	knownLog    *logField // It is nil unless exactly one field looks like the log.
 	isCandidate = func() bool { return false }
 	isAsking    bool // Whether a call of GetState has yet to return.
+	checksLog   bool // Whether raftcheck judges the Raft by the logs in its reports.
 )
 
 func locateState(candidate any, milestone string) {
@@ -38,11 +39,29 @@ func locateState(candidate any, milestone string) {
 	if logs := findLogs(fields.Type(), nil, false); len(logs) == 1 {
 		knownLog = &logs[0]
 	} else if milestone == "replication" {
-		abandon("has no slice of entries that raftcheck recognizes as its log; use --until commit")
+		unsupported("does not keep its log in one slice with a name such as log or entries", "use --until commit")
 	}
 	if candidate != nil {
 		locateRole(fields, reflect.ValueOf(candidate))
 	}
+}
+
+// verifyLogField ends the test if the Raft has applied its first command, although knownLog lacks
+// that command. The Raft then keeps entries elsewhere, or wraps their commands.
+func verifyLogField(request command) {
+	if knownLog == nil || !checksLog || saved.store.hasApplied(request) {
+		return
+	}
+	entries, err := indirect(reflect.ValueOf(raft)).FieldByIndexErr(knownLog.path)
+	for i := 0; err == nil && i < entries.Len(); i++ {
+		if entry := indirect(entries.Index(i)); entry.IsValid() {
+			if held, _ := parseCommand(entry.Field(knownLog.command)); held == request {
+				return
+			}
+		}
+	}
+	unsupported("wraps its commands, or keeps some outside the slice that looks like its log",
+		"use --ignore-state with --until commit or a later milestone")
 }
 
 // GetState does not tell a candidate from a follower.

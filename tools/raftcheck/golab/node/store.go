@@ -3,6 +3,8 @@
 package node
 
 import (
+	"bytes"
+	"encoding/base64"
 	"encoding/json"
 	"fmt"
 	"reflect"
@@ -40,8 +42,12 @@ func parseCommand(value reflect.Value) (command, bool) {
 	return command{client, msgID, operation}, err == nil && operation != ""
 }
 
+// Every snapshot starts with these bytes. Their number is a multiple of three, so they also
+// determine the start of the snapshot in base64.
+const snapshotStart = `{"snapshot_at":`
+
 type store struct {
-	Index    int // The index of the last applied entry.
+	Index    int `json:"snapshot_at"` // The index of the last applied entry.
 	Commands int // How many of the applied entries were commands.
 	Values   map[string]string
 	LastIDs  map[string]int // The highest applied msg_id of each client.
@@ -55,6 +61,23 @@ func decodeStore(snapshot []byte) (store, error) {
 	decoded := newStore()
 	err := json.Unmarshal(snapshot, &decoded)
 	return decoded, err
+}
+
+// findStore returns the first snapshot in these records, or an empty store. A Raft may save the
+// snapshot inside a value of its own, where gob keeps the bytes and JSON writes them in base64.
+func findStore(records ...[]byte) store {
+	for _, record := range records {
+		if at := bytes.Index(record, []byte(base64.StdEncoding.EncodeToString([]byte(snapshotStart)))); at >= 0 {
+			text, _, _ := bytes.Cut(record[at:], []byte(`"`))
+			record, _ = base64.StdEncoding.DecodeString(string(text))
+		}
+		if at := bytes.Index(record, []byte(snapshotStart)); at >= 0 {
+			if found := newStore(); json.NewDecoder(bytes.NewReader(record[at:])).Decode(&found) == nil {
+				return found
+			}
+		}
+	}
+	return newStore()
 }
 
 func (s *store) encode() []byte {
