@@ -3,6 +3,7 @@
 #include <fcntl.h>
 #include <sys/wait.h>
 
+#include <algorithm>
 #include <csignal>
 #include <cstdlib>
 #include <deque>
@@ -22,10 +23,11 @@ namespace {
 
 namespace fs = std::filesystem;
 
-// The versions of Go 1 with which the check raftcheck-go-lab has passed. Later ones are
-// tried, because golab/builder refuses a Go to which one of its edits does not apply.
+// The workflows install one of these versions. Later ones are tried with a warning,
+// because golab/builder refuses a Go to which one of its edits does not apply.
+constexpr std::string_view kTestedGo[] = {"go1.23.", "go1.24.", "go1.25.", "go1.26.",
+                                          "go1.27."};
 constexpr int kOldestGo = 23;
-constexpr int kNewestTestedGo = 27;
 constexpr const char* kTestedToolchain = "GOTOOLCHAIN=go1.27.3";
 // The user's settings must not add threads to the node, or let Go rewrite go.mod.
 constexpr const char* kGoSettings =
@@ -79,7 +81,7 @@ class GoLabBuild {
     const std::size_t at = lastLine_.find(" go1.");
     const int version = at == std::string::npos ? 0 : std::atoi(&lastLine_[at + 5]);
     if (version < kOldestGo) return "--go-lab does not support " + lastLine_ + remedy;
-    if (version > kNewestTestedGo) {
+    if (std::ranges::count(kTestedGo, base::text("go1.", version, ".")) == 0) {
       printError(base::text("warning: --go-lab is untested with Go 1.", version,
                             "; confirm any failure with ", kTestedToolchain));
     }
