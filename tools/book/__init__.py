@@ -19,6 +19,7 @@ LAYERS = {
     "grading": "everybody's submissions: judged in sandboxes, marked as a course wants it",
     "project": "trees of students' own, marked by the book's tests and by random faults",
     "work": "the reader's work as one file: to a page and back, or to a teacher",
+    "listings": "which listings, bugs and commands of a chapter run in the page",
     "wasm": "the node and a C++ compiler in WebAssembly, for the pages",
     "translation": "editions in other languages: their catalogues, and what is wrong in them",
     "site": "from the sources to the pages in build/site",

@@ -127,6 +127,7 @@ function unequal(code, seen, wanted) {
 
 function value(expression, seen) {
   const was = readable(seen);
+  if (was && expression.replace(/u$/i, "") === was) return was; // a literal such as 0u
   if (was) return _("`{code}`, which is {was}", { code: expression, was });
   return was === undefined ? expression : `\`${expression}\``;
 }

@@ -12,6 +12,8 @@ import { read } from "../drawing/trace.js";
 /** Seconds for a test; for one once another has hung; and for one that is to fail. */
 export const PATIENT = { test: 20, impatient: 5, wrong: 10 };
 
+const SKIPPED = /"result": "SKIPPED"/; // in GoogleTest's report
+
 /** The program could not even say which tests it has. */
 export class ListingFailed extends Error {}
 
@@ -59,13 +61,14 @@ export async function oneFails(program, limits) {
   return false;
 }
 
-async function runOne(program, name, limit) {
+/** Runs one test, as `runAll` does. `setting` may have the program's `files` and `env`. */
+export async function runOne(program, name, limit, setting = {}) {
   const args = [
     `--gtest_filter=${name}`,
     "--gtest_color=no",
     `--gtest_output=json:${program.reportAt}`,
   ];
-  const done = await program.run({ args }, limit);
+  const done = await program.run({ ...setting, args }, limit);
   const { said = "" } = done;
   if (done.late)
     return {
@@ -86,7 +89,7 @@ async function runOne(program, name, limit) {
       said,
       order: orderIn(said),
     };
-  return { name, how: "passed", message: "", said };
+  return { name, how: "passed", message: "", said, isSkipped: SKIPPED.test(done.report) };
 }
 
 /** The failures in GoogleTest's report; nothing if there is no report of a test that ran. */

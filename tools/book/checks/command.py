@@ -17,7 +17,7 @@ from book.common.refusal import Refusal
 from book.etcd_source import checkouts
 from book.setup import install, needs, npm
 
-REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv"}
+REWRITING = {"scenes", "state-pictures", "conformance", "exam", "incidents", "hashkv", "executed"}
 REWRITING |= {"etcd-names", "failure-page", *style.REWRITING, *selection.GROUPS}
 
 

@@ -37,6 +37,7 @@ def check(_: Context) -> Outcome:
 def _missing(folder: str) -> list[str]:
     """Returns the missing front pages, and the missing products that this machine can build."""
     packs = [products.EXERCISE + each.id for each in model.load_all() if page.packed(each)]
+    packs += products.chapters()
     expected = {name for name in (*player.PRODUCTS, *packs) if not products.missing_tools(name)}
     return [
         *(name for name in ("index.html", f"{folder}/index.html") if not (SITE / name).exists()),

@@ -20,6 +20,7 @@ from book.checks import (
     differential,
     etcd_names,
     exam,
+    executed,
     exploration,
     first_checks,
     flag_values,
@@ -28,6 +29,7 @@ from book.checks import (
     insertion,
     installed,
     kubernetes,
+    listings,
     live_reading,
     migration,
     mutants,
@@ -59,10 +61,10 @@ _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
 IN_BROWSERS = (
     *("glance", "pages", "firefox", "chinese", "paper", "reading"),
-    *("compiled", "player", "verdicts"),
+    *("compiled", "listings", "player", "verdicts"),
 )
 PAGES_COMPILER = (
-    *("exercises", "tools/book/wasm", "tools/raftcheck/core"),
+    *("exercises", "tools/book/listings", "tools/book/wasm", "tools/raftcheck/core"),
     *(*PLAYER, "package-lock.json"),
 )
 
@@ -614,6 +616,21 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             TREE + WEAVE + PAGES_COMPILER,
             needs=("compiler",),
             after=exercises,  # whose stored results it compares with
+        ),
+        _deep(
+            "executed",
+            "the record of which listings the chapters' tests execute is up to date",
+            executed.check,
+            (*TREE, *WEAVE, "chapters", "tools/book/listings", "tools/book/wasm"),
+            depth=Depth.DEEP,
+        ),
+        _deep(
+            "listings",
+            "the tests that a chapter runs in the page pass, and catch its deliberate bugs",
+            listings.check,
+            (*TREE, *WEAVE, "chapters", *PAGES_COMPILER),
+            depth=Depth.DEEP,
+            needs=("compiler",),
         ),
     ]
 

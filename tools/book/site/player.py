@@ -66,7 +66,7 @@ def install(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
         known = model.load_all(root / "exercises") if exercises else []
         files: dict[str, Source] = {**_sources(root, known), **_built(root, known)}
         if not exercises:
-            private = ("exercises/", "compiler/", "zip.js", *PRODUCTS["broken"])
+            private = ("exercises/", "listings/", "compiler/", "zip.js", *PRODUCTS["broken"])
             files = {
                 name: content for name, content in files.items() if not name.startswith(private)
             }
@@ -92,6 +92,8 @@ def _manifest(target: Path, existing: set[str], on_demand: bool) -> dict[str, An
     for name in sorted(existing):
         if pack := re.fullmatch(r"compiler/exercises/([^.]+)\.(.+)\.tar\.gz", name):
             wanted[f"exercise/{pack[1]}/{pack[2]}"] = (name, RUNNER)
+        elif pack := re.fullmatch(r"compiler/(listings/[^.]+)\.tar\.gz", name):
+            wanted[pack[1]] = (name, RUNNER)
     sizes = {}
     for product, names in wanted.items():
         if existing.issuperset(names):

@@ -1,7 +1,7 @@
 """Builds what a page needs to compile and grade exercises, in build/play/compiler.
 
-`place` builds all of it. `place_shared`, `place_pack`, `place_evening` and `place_threads` each
-build one part, for a reader who is waiting for that part.
+`place` builds all of it. `place_shared`, `place_pack`, `place_chapter`, `place_evening` and
+`place_threads` each build one part, for a reader who is waiting for that part.
 """
 
 from __future__ import annotations
@@ -17,7 +17,9 @@ from pathlib import Path
 from book.common.paths import PAGE_COMPILER
 from book.cpp import cmake
 from book.exercises import model, page
+from book.listings import offer
 from book.wasm import archive, bundle, evening, objects, packs, parts, threads
+from book.wasm.listings import pack as chapter_packs
 from book.wasm.objects import Order
 from weave.digests import digest
 from weave.locks import exclusive
@@ -52,19 +54,23 @@ def place(tell: cmake.Tell | None = None) -> None:
     Objects that are in the cache are not compiled again."""
     _sysroot()
     todo = [packs.pack(exercise) for exercise in model.load_all() if page.packed(exercise)]
+    chapters = {slug: chapter_packs.for_page(slug) for slug in offer.record()}
+    every: list[packs.Pack | chapter_packs.ChapterPack] = [*todo, *chapters.values()]
     of_threads, threaded = threads.orders()
     of_steps, for_steps = evening.orders()
     shared = _shared_batches()
     batches = (
         _headers(),
-        [*shared[0], *of_threads, *of_steps, *(order for pack in todo for order in pack.first)],
-        [*shared[1], threaded, *(order for pack in todo for order in pack.then.values())],
+        [*shared[0], *of_threads, *of_steps, *(order for pack in every for order in pack.first)],
+        [*shared[1], threaded, *(order for pack in every for order in pack.then.values())],
         list(for_steps.values()),
     )
     _Progress(batches, tell).build(batches)
     objects.forget(order for batch in batches for order in batch)
     _shared(_Progress([], None), exact=True)
     evening.write_pack(for_steps)
+    for slug, chapter in chapters.items():
+        archive.place(PAGE_COMPILER / offer.pack_of(slug), chapter.data())
     facts = json.loads(FACTS.read_text(encoding="utf-8"))
     sizes = {
         "compiler": sum(facts[name]["pressed"] for name in ("llvm", "sysroot", "gtest")),
@@ -93,6 +99,17 @@ def place_pack(exercise: model.Exercise, tell: cmake.Tell | None = None) -> None
         others = [partial(_shared, progress), bundle.place_scripts]
     _in_parallel(partial(progress.build, batches), *others)
     _write_pack(pack)
+
+
+def place_chapter(
+    pack: chapter_packs.ChapterPack, path: Path, tell: cmake.Tell | None = None
+) -> None:
+    """Builds a chapter's pack at `path`, and the compiler that the page needs for it."""
+    _sysroot()
+    batches = [_headers(pack.first), pack.first, list(pack.then.values())]
+    progress = _Progress([*batches, *_shared_batches()], tell)
+    _in_parallel(partial(progress.build, batches), partial(_shared, progress))
+    archive.place(path, pack.data())
 
 
 def place_evening(tell: cmake.Tell | None = None) -> None:

@@ -8,6 +8,7 @@
     evening       the pack of the tutorial: raftcheck's core, and the glue for the reader's file
     disk          the bundles for pages that are opened through file://
     exercise/ID   the pack of one exercise, and the products that the pack needs
+    listings/SLUG the pack with which a chapter's listings are edited and run, and the compiler
 
 Every product is incremental, and several processes may build at the same time.
 `book.site.player.install` copies the results into a site.
@@ -15,11 +16,14 @@ Every product is incremental, and several processes may build at the same time.
 
 from __future__ import annotations
 
+from book.common.paths import PAGE_COMPILER
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.exercises import model, page
+from book.listings import offer
 from book.wasm import broken, bundle, compiler, core
+from book.wasm.listings import pack
 
 NAMES = ("node", "scripts", "compiler", "broken", "threads", "evening", "disk")
 EXERCISE = "exercise/"
@@ -27,7 +31,12 @@ EXERCISE = "exercise/"
 
 def known(name: str) -> bool:
     """Whether `make` accepts this name."""
-    return name in NAMES or _exercise(name) is not None
+    return name in NAMES or name in chapters() or _exercise(name) is not None
+
+
+def chapters() -> list[str]:
+    """The names of the chapters' packs."""
+    return [offer.PRODUCT + slug for slug in offer.record()]
 
 
 def missing_tools(name: str) -> str:
@@ -42,10 +51,11 @@ def missing_tools(name: str) -> str:
 def make(name: str, on_progress: cmake.Tell | None = None) -> None:
     """Builds one product unless it is up to date. Raises Refusal if it cannot be built."""
     exercise = _exercise(name)
-    if name not in NAMES and exercise is None:
+    if name not in (*NAMES, *chapters()) and exercise is None:
         raise Refusal(
             f"there is no product named {name!r}",
-            f"use one of {', '.join(NAMES)}, or {EXERCISE}ID for an exercise that is compiled",
+            f"use one of {', '.join(NAMES)}, {EXERCISE}ID for an exercise that is compiled, or "
+            f"{offer.PRODUCT}SLUG for a chapter whose listings run in the page",
         )
     if why := missing_tools(name):
         raise Refusal(
@@ -54,6 +64,10 @@ def make(name: str, on_progress: cmake.Tell | None = None) -> None:
         )
     if exercise is not None:
         compiler.place_pack(exercise, on_progress)
+    elif name.startswith(offer.PRODUCT):
+        slug = name.removeprefix(offer.PRODUCT)
+        path = PAGE_COMPILER / offer.pack_of(slug)
+        compiler.place_chapter(pack.for_page(slug), path, on_progress)
     elif name == "node":
         core.place(stage_tree(), on_progress)
     elif name == "broken":

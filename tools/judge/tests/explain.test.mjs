@@ -112,6 +112,11 @@ for (const [what, output, lines] of [
     `a.cpp:3\nExpected: (text.find("1)")) < (text.find('(')), actual: 3 vs 2`,
     ["a.cpp:3", `text.find("1)") < text.find('(') should be true; actual values: 3 vs 2`],
   ],
+  [
+    "an unsigned literal",
+    "a.cpp:3\nExpected equality of these values:\n  f()\n    Which is: 2\n  0u\n    Which is: 0",
+    ["a.cpp:3", "`f()` is 2, but should equal 0"],
+  ],
   ["the test's own words", "a.cpp:3\nFailed\nnobody answered", ["a.cpp:3", "nobody answered"]],
   [
     "bytes of an object and the empty error code",

@@ -116,6 +116,16 @@ await check("firefox: C++ is compiled, and has its verdict", async () => {
     : `it says ${words} ${told}`;
 });
 
+await check("firefox: a deliberate bug fails its test", async () => {
+  await firefox.goTo(root + SCENE);
+  if (!(await hasProduct(root, "listings/elections"))) return "the chapter's pack is not built";
+  await firefox.until(exists, PATIENCE, ".b-break .listing-open");
+  await firefox.run(press, ".b-break .listing-open");
+  const words = await firefox.until(outcome, 4 * PATIENCE, "raft-listings");
+  const told = await firefox.run(lines, "raft-listings");
+  return told.startsWith("✗ Election.AVoteSurvivesACrash") ? "" : `it says ${words} ${told}`;
+});
+
 const it = reader(firefox, root);
 const MINE = "// A comment of my own.\n";
 const lacks = (text, wanted) => (text.includes(wanted) ? "" : `"${wanted}" is not in: ${text}`);

@@ -10,6 +10,7 @@ import { fileURLToPath } from "node:url";
 import { axe, oneOfEachWord, unfold } from "./axe.mjs";
 import { checkChinese } from "./chinese.mjs";
 import { checkCompiler } from "./compiler.mjs";
+import { checkListings } from "./listings.mjs";
 import { checkDisk } from "./disk.mjs";
 import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
@@ -252,6 +253,7 @@ async function checkPractice() {
 
 async function checkCompiling() {
   if (among("compiler")) await checkCompiler({ check, axe, sideways, browser, root });
+  if (among("listings")) await checkListings({ check, axe, browser, root });
 }
 
 async function checkStage() {

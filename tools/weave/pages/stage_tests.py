@@ -35,7 +35,7 @@ def files(history: History, stage: Stage) -> tuple[str, ...]:
 def on_page(history: History, stage: Stage) -> set[str]:
     """Returns the paths of the files whose tests a page runs at this stage."""
     commands = [directive for at, directive in _directives(history) if at is stage]
-    return {t.file for t in history.tests(stage) if any(_runs(each, t) for each in commands)}
+    return {t.file for t in history.tests(stage) if any(runs(each, t) for each in commands)}
 
 
 def compiled(history: History, stage: Stage, tests: Collection[str]) -> Iterator[tuple[str, str]]:
@@ -65,7 +65,7 @@ def _directives(history: History) -> list[tuple[Stage, rst.Directive]]:
     ]
 
 
-def _runs(directive: rst.Directive, test: Test) -> bool:
+def runs(directive: rst.Directive, test: Test) -> bool:
     """Returns whether a `run` or `break-it` directive runs this test."""
     if directive.name == "break-it":
         return test.name == directive.options.get("dies", "")

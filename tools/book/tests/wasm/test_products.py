@@ -6,13 +6,23 @@ from book.common.refusal import Refusal
 from book.wasm import core, products
 
 
-@pytest.mark.parametrize("name", ["node", "disk", "exercise/majorities/the-middle-of-the-row"])
+@pytest.mark.parametrize(
+    "name", ["node", "disk", "exercise/majorities/the-middle-of-the-row", "listings/elections"]
+)
 def test_products_and_packs_are_known(name: str) -> None:
     assert products.known(name)
 
 
 @pytest.mark.parametrize(
-    "name", ["", "nodes", "exercise/", "exercise/../log", "exercise/talking-to-a-cluster/one-beat"]
+    "name",
+    [
+        "",
+        "nodes",
+        "exercise/",
+        "exercise/../log",
+        "listings/channels",
+        "exercise/talking-to-a-cluster/one-beat",
+    ],
 )
 def test_other_names_are_rejected(name: str) -> None:
     assert not products.known(name)

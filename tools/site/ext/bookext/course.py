@@ -16,7 +16,17 @@ from sphinx.util.rst import escape
 from book.exercises.model import Exercise
 from book.grading import course as courses
 from book.grading.handout_pages import EXTRA_PAGES, main_pages, tasks
-from bookext import build, etcd_pane, evening, exercises, guide, practice, reference, slides
+from bookext import (
+    build,
+    etcd_pane,
+    evening,
+    exercises,
+    guide,
+    listings,
+    practice,
+    reference,
+    slides,
+)
 from weave.trees.history import History
 
 TUTORIAL_OMISSIONS = re.compile(
@@ -134,7 +144,7 @@ def unlink_missing(app, env, node, contnode):
 
 def setup(app):
     for module in build.MODULES:
-        if module not in (etcd_pane, guide, practice, reference, slides):
+        if module not in (etcd_pane, guide, listings, practice, reference, slides):
             module.setup(app)
     app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)

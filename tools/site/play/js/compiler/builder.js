@@ -5,6 +5,14 @@ import { _ } from "../../../../drawing/language.js";
 
 const NAMES = "--keep-section=name"; // whoever falls can say where: see tools/judge/place.js
 
+/** A chapter's pack has an object for each editable file, and only `edited` files are compiled. */
+function forEdits(manifest, edited) {
+  const kept = Object.entries(manifest.editable).filter(([file]) => !edited.includes(file));
+  const [program] = manifest.programs;
+  const objects = [...kept.map(([, object]) => object), ...program.objects];
+  return { ...manifest, sources: edited, programs: [{ ...program, objects }] };
+}
+
 export class Builder {
   /**
    * `tools` is a Toolchain, `common` what all exercises share: GoogleTest's headers and its object,
@@ -33,8 +41,9 @@ export class Builder {
   }
 
   /** {said, programs: [{name, bytes}]}; without programs when it does not compile. */
-  async build({ manifest, files }, mine) {
-    await this.ready(manifest.pch);
+  async build({ manifest: packed, files }, mine) {
+    const manifest = packed.editable ? forEdits(packed, Object.keys(mine)) : packed;
+    if (manifest.sources.length) await this.ready(manifest.pch);
     this.tools.clear("code", "right", "wrong");
     this.#lay(files, Object.entries(mine));
     const right = await this.#compiled(manifest, "right");

@@ -13,13 +13,12 @@ import {
 } from "@bjorn3/browser_wasi_shim";
 
 import { _, speak } from "../../../../drawing/language.js";
+import { Root } from "./files.js";
 import { Stacks, changesStacks } from "./stacks.js";
 import { callsIn } from "./traps.js";
 
 const MOST = 65536; // bytes of output that are kept; a reader reads less
 const REPORT = "report.json";
-
-const bytesOf = (words) => new TextEncoder().encode(words);
 
 /** Keeps the beginning of what a program says, and counts the rest. */
 class Ear {
@@ -67,10 +66,9 @@ Error.stackTraceLimit = 64; // where the browser counts them so
  */
 async function run(module, { args, files = {}, env = {} }) {
   const ear = new Ear();
-  const root = new Map(
-    Object.entries(files).map(([name, words]) => [name, new File(bytesOf(words))]),
-  );
-  const place = new PreopenDirectory("/", root);
+  const root = new Root();
+  for (const [path, text] of Object.entries(files)) root.write(path, text);
+  const place = Object.assign(new PreopenDirectory("/", new Map()), { dir: root });
   const surroundings = Object.entries(env).map(([name, value]) => `${name}=${value}`);
   const wasi = new WASI(
     ["program", ...args],
@@ -87,13 +85,13 @@ async function run(module, { args, files = {}, env = {} }) {
     trap = String(stopped.message ?? stopped);
     calls = callsIn(stopped.stack);
   }
-  const report = place.dir.contents.get(REPORT);
+  const report = root.read(REPORT);
   return {
     code,
     trap,
     calls,
     said: ear.said,
-    report: report ? new TextDecoder().decode(report.data) : null,
+    report: report ? new TextDecoder().decode(report) : null,
   };
 }
 

@@ -54,6 +54,7 @@ async function ready(pch, progress) {
     throw error;
   });
   const made = await coming;
+  if (!pch) return made;
   await made.ready(pch, () =>
     progress({ step: _("Reading the standard headers, the first time only"), done: 0, total: 0 }),
   );
@@ -66,7 +67,8 @@ const answers = {
   },
   async build({ pack, files }, progress) {
     const unpacked = unpack(await changing.fresh(address(`../${pack}`)));
-    const made = await ready(unpacked.manifest.pch, progress);
+    // A chapter's unedited code is only linked, which needs no headers.
+    const made = await ready(Object.keys(files).length ? unpacked.manifest.pch : "", progress);
     progress({ step: _("Compiling"), done: 0, total: 0 });
     return { ...(await made.build(unpacked, files)), pack: unpacked };
   },

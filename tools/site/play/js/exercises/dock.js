@@ -12,7 +12,8 @@ export class Dock {
   #pane = globalThis.BOOK_PANE;
   #scrollTop = 0; // of the editor; a browser forgets it when the element moves
 
-  constructor(place, label) {
+  /** `closed` is called when the editor has left the pane. */
+  constructor(place, label, closed = () => {}) {
     const reopen = () => {
       this.open();
       this.body.querySelector(".cm-content")?.focus({ preventScroll: true });
@@ -22,6 +23,7 @@ export class Dock {
     const onClose = () => {
       home.append(this.head, this.body);
       this.#restoreScroll();
+      closed();
       if (document.activeElement === document.body) this.opener.focus({ preventScroll: true });
     };
     this.view = { label, title: this.head, body: this.body, home, onClose };

@@ -9,7 +9,7 @@ import { cpp } from "@codemirror/lang-cpp";
 import { bracketMatching, indentOnInput, syntaxHighlighting } from "@codemirror/language";
 import { lintGutter, setDiagnostics } from "@codemirror/lint";
 import { highlightSelectionMatches, search, searchKeymap } from "@codemirror/search";
-import { EditorState, Prec } from "@codemirror/state";
+import { EditorState, Prec, StateEffect, StateField } from "@codemirror/state";
 import {
   Decoration,
   drawSelection,
@@ -63,6 +63,16 @@ const todos = EditorView.decorations.compute(["doc"], ({ doc }) =>
   ),
 );
 
+const PLANTED = Decoration.line({ class: "cm-planted" });
+const plant = StateEffect.define();
+/** The lines of a deliberate bug. They stay marked while the reader edits the file. */
+const planted = StateField.define({
+  create: () => Decoration.none,
+  update: (lines, { changes, effects }) =>
+    effects.find((effect) => effect.is(plant))?.value ?? lines.map(changes),
+  provide: (field) => EditorView.decorations.from(field),
+});
+
 const CODE = /\.[ch]pp$/;
 
 export class Files {
@@ -76,6 +86,7 @@ export class Files {
       EditorState.readOnly.of(path in reads),
       Prec.highest(keymap.of([{ key: "Mod-Enter", run: () => (check(), true) }])),
       EditorState.phrases.of(PHRASES),
+      planted,
       lineNumbers(),
       lintGutter(),
       history(),
@@ -145,6 +156,26 @@ export class Files {
   jump(anchor) {
     const effects = EditorView.scrollIntoView(anchor, { y: "start", yMargin: 70 });
     this.view.dispatch({ selection: { anchor }, effects });
+  }
+
+  /** Like `jump`, but to a line of the file that is shown. */
+  jumpToLine(line) {
+    this.jump(place(this.view.state.doc, line, 1));
+  }
+
+  /** Centres the cursor's line if the editor has shrunk and hidden it. The page does not scroll. */
+  revealCursor() {
+    const { scrollDOM, state } = this.view;
+    const { top, bottom } = this.view.lineBlockAt(state.selection.main.head);
+    if (top < scrollDOM.scrollTop || bottom > scrollDOM.scrollTop + 0.8 * scrollDOM.clientHeight)
+      scrollDOM.scrollTop = top - scrollDOM.clientHeight / 2;
+  }
+
+  /** Marks `count` lines of the file that is shown as a deliberate bug. */
+  markBug(line, count) {
+    const { doc } = this.view.state;
+    const lines = Array.from({ length: count }, (_, i) => PLANTED.range(place(doc, line + i, 1)));
+    this.view.dispatch({ effects: plant.of(Decoration.set(lines)) });
   }
 
   /** [{file, line, column, severity, message}] at their lines, and none that was there before. */

@@ -31,7 +31,7 @@ function runner() {
   return like;
 }
 
-const archive = (path) => new Uint8Array(gunzipSync(readFileSync(path)));
+export const archive = (path) => new Uint8Array(gunzipSync(readFileSync(path)));
 
 /**
  * The builder that a page has, from the files that a page gets; with a native compiler in the place
@@ -47,13 +47,16 @@ export async function builder(place, native = null) {
   );
 }
 
+/** Returns a Program. One that imports the module `stacks` runs in Chromium: see stacks.js. */
+export function programOf(place, bytes) {
+  const inChromium = () => chromium.worker(`${place}/runner.js`);
+  return new Program(bytes, Buffer.from(bytes).includes("\x06stacks") ? inChromium : runner);
+}
+
 /** A verdict as the page's referee gives it. */
 export async function verdict(made, place, pack, files) {
   const unpacked = unpack(archive(`${place}/${pack}`));
-  const inChromium = () => chromium.worker(`${place}/runner.js`);
-  // What changes stacks imports a module of that name: see stacks.js.
-  const program = (bytes) =>
-    new Program(bytes, Buffer.from(bytes).includes("\x06stacks") ? inChromium : runner);
+  const program = (bytes) => programOf(place, bytes);
   if (unpacked.manifest.runs === "judge")
     return runProgram(program(unpacked.files.get("program.wasm")), files);
   const built = await made.build(unpacked, files);

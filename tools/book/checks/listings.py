@@ -1,0 +1,54 @@
+"""Checks the listings that a reader can edit and run in the page: see book.wasm.listings."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+from typing import Any
+
+from book.checks import listing_runs
+from book.checks.outcome import Context, Outcome, of_errors
+from book.common.paths import PAGE_COMPILER
+from book.listings import offer
+from book.wasm import limits
+from weave.story import Chapter
+from weave.trees.history import History
+
+IN_CI = ("front-door", "what-is-committed")  # one chapter with threads, and one without
+
+
+def check(context: Context) -> Outcome:
+    """In each chapter the unedited tests pass, and each deliberate bug fails its named test."""
+    if why := listing_runs.absent():
+        return Outcome(skipped=why)
+    history = History()
+    chapters = [history.story.chapter(slug) for slug in offer.record()]
+    problems, runs = [], []
+    for chapter in chapters:
+        path = PAGE_COMPILER / offer.pack_of(chapter.slug)
+        if (size := path.stat().st_size) > limits.CHAPTER:
+            problems.append(f"{chapter.slug}: {size} bytes exceed the limit of {limits.CHAPTER}")
+        if not context.brief or chapter.slug in IN_CI:
+            runs += runs_of(history, chapter)
+    problems += [
+        f"{run['name']}: {problem}\n" + "\n".join(result["lines"][:20])
+        for run, result in zip(runs, listing_runs.run(runs), strict=True)
+        if (problem := problem_of(run, result))
+    ]
+    return replace(of_errors(len(runs), problems, "\n".join(problems)), brief=context.brief)
+
+
+def runs_of(history: History, chapter: Chapter) -> list[dict[str, Any]]:
+    """The runs that a chapter's buttons start."""
+    data = offer.data(history, chapter)
+    common = {"pack": str(PAGE_COMPILER / offer.pack_of(chapter.slug)), "name": chapter.slug}
+    return [
+        common,
+        *(common | options for options in data["commands"].values()),
+        *(common | {"bug": bug, "filter": f"*{bug['test'][0]}*"} for bug in data["bugs"]),
+    ]
+
+
+def problem_of(run: dict[str, Any], result: dict[str, Any]) -> str:
+    if "bug" in run:
+        return "" if result["isCaught"] else f"the deliberate bug does not fail {run['filter']}"
+    return "" if result["passed"] else "the unedited code does not pass"

@@ -1,0 +1,63 @@
+"""What the chapters offer to edit and run, and how stale entries of executed.json are noticed."""
+
+import copy
+
+import pytest
+
+from book.checks import executed, listings
+from book.listings import offer
+from book.wasm.listings import pack
+from weave.trees.history import History
+
+COMMIT = "code/raft/raft_commit.cpp"
+
+
+@pytest.fixture(scope="module")
+def history():
+    return History()
+
+
+def test_an_editable_file_is_in_no_unity_object():
+    built = pack.for_page("what-is-committed")
+    users = [order.source for order in built.first if COMMIT in order.files]
+    assert users == [COMMIT]
+    assert built.then[built.manifest["editable"][COMMIT]].source == COMMIT
+
+
+def test_what_needs_real_threads_is_not_offered(history):
+    data = offer.data(history, history.story.chapter("storage-on-its-own-thread"))
+    assert not data["commands"]
+    assert {bug["file"] for bug in data["bugs"]} == {"code/raft/rawnode.cpp"}
+    assert not [file for file in data["functions"] if file.startswith("code/node/")]
+
+
+def test_a_command_runs_only_the_tests_of_its_module(history):
+    data = offer.data(history, history.story.chapter("one-thread-owns-everything"))
+    assert (
+        "RaftOfOne.*" in data["commands"]["b/node_test --gtest_brief=1"]["filter"].partition("-")[2]
+    )
+
+
+@pytest.mark.parametrize(
+    "change, problem",
+    [
+        (lambda entry: entry["tests"].pop(), "raft_paper_commit_test.cpp is not recorded"),
+        (lambda entry: entry["functions"][COMMIT].popitem(), f"in {COMMIT} is not recorded"),
+        (lambda entry: entry["functions"][COMMIT].update(gone=""), "gone in code/raft"),
+        (
+            lambda entry: entry["functions"][COMMIT].update({"raft::Raft::maybeCommit": "A.Gone"}),
+            "the test A.Gone is recorded, but",
+        ),
+    ],
+)
+def test_a_stale_entry_is_noticed(history, change, problem):
+    chapter = history.story.chapter("what-is-committed")
+    entry = copy.deepcopy(offer.record()[chapter.slug])
+    before = executed.stale(history, chapter, entry)
+    change(entry)
+    [found] = set(executed.stale(history, chapter, entry)).difference(before)
+    assert problem in found
+
+
+def test_a_bug_that_only_breaks_the_build_does_not_count_as_caught():
+    assert listings.problem_of({"bug": {}, "filter": "A.B"}, {"passed": False, "isCaught": False})

@@ -1,0 +1,112 @@
+// "Edit and run", "Try it" and "Run" in Chromium, with the page's own compiler. The checks share
+// one reader, because the compiler takes most of a minute to start.
+import assert from "node:assert/strict";
+import { arrives } from "./code_hands.mjs";
+import { resize } from "./driver.mjs";
+
+const TIMEOUT_MS = 600000;
+const COMMIT = "return raftLog_.maybeCommit({.term = term_, .index = candidate});";
+
+/** Returns what a reader does with the editor. */
+export function hands(page) {
+  const part = (selector) => page.locator(`raft-listings ${selector}`);
+  const it = {
+    part,
+    press: (name) => page.getByRole("button", { name, exact: true }).first().click(),
+    async edit(scope) {
+      const listing = page.locator("figure.excerpt:visible", { hasText: scope });
+      await listing.getByRole("button", { name: "Edit and run" }).first().press("Enter");
+      await part(".cm-content").waitFor({ timeout: TIMEOUT_MS });
+    },
+    /** Replaces the first occurrence of a text, with the editor's search. */
+    async replace(text, replacement) {
+      await part(".cm-content").press("Control+Home");
+      await page.keyboard.press("Control+f");
+      await part("[name=search]").fill(text);
+      for (const key of ["End", "Enter", "Escape"]) await page.keyboard.press(key);
+      await page.keyboard.insertText(replacement);
+    },
+    async result() {
+      await part(".ex-cancel").waitFor({ state: "hidden", timeout: TIMEOUT_MS });
+      await part(".ex-outcome").waitFor();
+      return part(".ex-report").innerText();
+    },
+    async run() {
+      await part(".cm-content").press("Control+Enter");
+      return it.result();
+    },
+  };
+  return it;
+}
+
+export async function checkListings({ check, axe, browser, root }) {
+  const address = `${root}chapters/what-is-committed.html`;
+  const options = { viewport: { width: 1366, height: 768 } };
+  const { page, complaints, asked, close } = await arrives(browser, address, undefined, options);
+  const it = hands(page);
+  const step = (name, body) =>
+    check(`listings: ${name}`, async () => {
+      await body();
+      return complaints.splice(0).join("; ");
+    });
+
+  await step("the first click, and nothing before it, downloads the compiler", async () => {
+    await page.locator(".listing-open:visible").first().waitFor();
+    assert.deepEqual(
+      asked.filter((url) => /\/compiler\/|bench\.js/.test(url)),
+      [],
+    );
+    await it.edit("maybeCommit");
+    await page.getByText(/Downloads the compiler once, \d+ MB/).waitFor();
+    await it.result();
+    assert.match(await it.run(), /^\d+ tests ran and passed\./);
+  });
+
+  await step("a compile error, a crash and an endless loop have their own results", async () => {
+    for (const [code, expected] of [
+      ["return nothing;", /does not compile.*raft_commit\.cpp:\d+: use of undeclared/s],
+      ["__builtin_trap();", /tests fail.*crashed: .*maybeCommit/s],
+      ["for (volatile bool on = true; on;) {}", /did not finish in 20 s.*Not run, because/s],
+    ]) {
+      await it.replace(COMMIT, `${code} ${COMMIT}`);
+      assert.match(await it.run(), expected);
+      await it.press("Reset");
+    }
+  });
+
+  await step("an edit survives a deliberate bug, a reload and an undone reset", async () => {
+    await it.replace(COMMIT, `/* mine */ ${COMMIT}`);
+    await it.press("Try it");
+    const expected = /LogCabin.*✗ Figure8\.AnOld.*earlier term.*TEST_F\(Figure8/s;
+    assert.match(await it.result(), expected);
+    assert.match(await it.part(".cm-planted").innerText(), /raftLog_\.term\(candidate\)/);
+    for (const colorScheme of ["dark", "light"]) {
+      await page.emulateMedia({ colorScheme });
+      assert.ifError((await axe(page, "raft-listings, .b-break, .b-run")) || null);
+    }
+    await page.reload();
+    await it.edit("maybeCommit");
+    for (const name of ["Reset", "Undo"]) await it.press(name);
+    await it.press("Run");
+    assert.match(await it.result(), /ran and passed.*your edits of raft\/raft_commit\.cpp/s);
+  });
+
+  await step("at 390 px, removing the result channel's buffer blocks the loop", async () => {
+    await resize(page, 390, 800);
+    await page.goto(`${root}chapters/front-door.html`);
+    await it.edit("stepWithWaitOption");
+    await it.replace('make(1, "result")', 'make(0, "result")');
+    assert.match(await it.run(), /the event loop blocks forever/);
+    await it.part(".ex-order svg").first().waitFor();
+    assert.equal(await page.evaluate(() => document.documentElement.scrollWidth), 390);
+  });
+
+  await step("a browser that cannot switch stacks gets commands instead of buttons", async () => {
+    await page.addInitScript(() => delete WebAssembly.Suspending);
+    await page.reload();
+    await page.locator(".listing-note").waitFor();
+    assert.equal(await page.locator(".listing-open").count(), 0);
+    assert.equal(await page.locator(".b-break > .bug-commands").count(), 4);
+  });
+  await close();
+}

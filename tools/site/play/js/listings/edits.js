@@ -1,0 +1,65 @@
+// The reader's edits of a chapter's files, kept in the browser apart from the exercises' answers.
+//
+// Each edited file is one item of localStorage, so tabs that edit different files do not interfere.
+// The key is raft-step-by-step.listings/CHAPTER/VARIANT/PATH, and the value is the JSON {format,
+// base, text}. VARIANT is "own", or the test of the deliberate bug on top of which the edit was
+// made. `base` is a hash of the text that the reader started from.
+
+const FORMAT = 1;
+export const OWN = "own";
+
+const unsaved = new Map(); // by key: the values that the browser refused to store
+
+function hash(text) {
+  let sum = 0;
+  for (const letter of text) sum = (Math.imul(sum, 31) + letter.codePointAt(0)) | 0;
+  return sum;
+}
+
+export class Edits {
+  /** `originals` are the unedited texts, by path. */
+  constructor(chapter, variant, originals) {
+    this.prefix = `raft-step-by-step.listings/${chapter}/${variant}/`;
+    this.originals = originals;
+  }
+
+  /** The edited texts, by path. */
+  get changed() {
+    const entries = Object.keys(this.originals).map((path) => [path, this.#read(path)?.text]);
+    return Object.fromEntries(entries.filter(([, text]) => text !== undefined));
+  }
+
+  /** The edited files that the book has changed since the reader began to edit them. */
+  get outdated() {
+    return Object.keys(this.changed).filter(
+      (path) => this.#read(path).base !== hash(this.originals[path]),
+    );
+  }
+
+  /** Returns false if the text is kept only until the page is closed. */
+  save(path, text) {
+    const [key, original] = [this.prefix + path, this.originals[path]];
+    const base = this.#read(path)?.base ?? hash(original);
+    const value = text === original ? null : JSON.stringify({ format: FORMAT, base, text });
+    try {
+      if (value) localStorage.setItem(key, value);
+      else localStorage.removeItem(key);
+      unsaved.delete(key);
+      return true;
+    } catch {
+      unsaved.set(key, value);
+      return false;
+    }
+  }
+
+  /** Ignores a value that is damaged or has another format. */
+  #read(path) {
+    const key = this.prefix + path;
+    try {
+      const value = JSON.parse(unsaved.has(key) ? unsaved.get(key) : localStorage.getItem(key));
+      return value.format === FORMAT && typeof value.text === "string" ? value : undefined;
+    } catch {
+      return undefined;
+    }
+  }
+}

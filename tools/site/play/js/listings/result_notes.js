@@ -1,0 +1,96 @@
+// Shows a result of tests.js in a Report, with what the reader needs to interpret the result.
+
+import { _, joinSentences, listed } from "../../../../drawing/language.js";
+import { make } from "../dom.js";
+import { shortName, textIn, unexecuted } from "./tests.js";
+
+const region = (label, text) =>
+  make("pre", { role: "region", "aria-label": label, tabindex: "0" }, text);
+
+function fold(label, text, open = false) {
+  return make("details", { open }, make("summary", {}, label), region(label, text));
+}
+
+export class ResultNotes {
+  #outdated = make(
+    "p",
+    { class: "listing-outdated", hidden: true },
+    _("You have changed the code since this run."),
+  );
+  #above = make("div", { class: "listing-notes" });
+  #test = make("div", {});
+  #below = make("div", {});
+
+  constructor(chapter, report) {
+    Object.assign(this, { chapter, report });
+    const [now, lines, rest, order, printed] = report.parts;
+    this.parts = [
+      this.#outdated,
+      now,
+      this.#above,
+      lines,
+      order,
+      this.#test,
+      rest,
+      printed,
+      this.#below,
+    ];
+  }
+
+  clear() {
+    for (const part of [this.#above, this.#test, this.#below]) part.replaceChildren();
+    this.markOutdated(false);
+  }
+
+  say(sentence) {
+    this.#above.append(make("p", { class: "ex-small" }, sentence));
+  }
+
+  markOutdated(isOutdated) {
+    this.#outdated.hidden = !isOutdated;
+  }
+
+  /** `files` were compiled for the run. `bugBox` is the element of the deliberate bug `bug`. */
+  show(result, { pack, edits, files, bug, bugBox }) {
+    this.clear();
+    this.report.show(result.headline, result);
+    const edited = Object.keys(files).filter((path) => files[path] !== edits.originals[path]);
+    // The chapter's explanation holds only for the bug as the chapter shows it.
+    if (result.isCaught && !edited.length) this.#explain(bugBox);
+    if (bug) {
+      const [name, file, first, last] = bug.test;
+      const source = textIn(pack, file)
+        .split("\n")
+        .slice(first - 1, last);
+      this.#test.append(fold(_("The source of {name}", { name }), source.join("\n"), true));
+    }
+    if (!result.tests.length) return;
+    if (edited.length || !bug || result.passed) this.say(this.#scope(result, pack, files, edited));
+    const signs = { passed: "✓", skipped: "–", stopped: "–" };
+    const tests = result.tests.map(({ name, how }) => `${signs[how] ?? "✗"} ${name}`);
+    this.#below.append(fold(_("The result of each test"), tests.join("\n")));
+  }
+
+  #explain(bugBox) {
+    const paragraphs = [...bugBox.querySelectorAll(":scope > p:not(.b-where)")];
+    this.#above.append(...paragraphs.map((paragraph) => paragraph.cloneNode(true)));
+  }
+
+  /** Says which code was tested, and what a pass does not show. */
+  #scope({ passed }, pack, files, edited) {
+    const { functions, threads } = this.chapter;
+    const missed = edited.flatMap((path) =>
+      unexecuted(functions[path], textIn(pack, path), files[path]),
+    );
+    return joinSentences(
+      edited.length
+        ? _("The run included your edits of {files}.", { files: listed(edited.map(shortName)) })
+        : _("You have not edited the code."),
+      missed.length &&
+        _("These tests never execute {names}, which you changed.", { names: listed(missed) }),
+      passed &&
+        threads &&
+        _("The page simulates the threads, and tries only some of their interleavings."),
+    );
+  }
+}

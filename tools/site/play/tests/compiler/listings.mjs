@@ -1,0 +1,30 @@
+// Runs the tests of chapters' packs as a page does, for tools/book/checks/listing_runs.py.
+//
+//   node listings.mjs REQUEST.json RESULTS.json
+//
+// The request is {place, native, runs}; world.mjs describes the first two. A run is {pack, files,
+// bug, filter}: the path of a pack, and optionally edited texts by path, a deliberate bug, and
+// GoogleTest's filter. Each result is that of runTests.
+import { readFileSync, writeFileSync } from "node:fs";
+import { unpack } from "../../js/compiler/archive.js";
+import { runTests, textIn, withBug } from "../../js/listings/tests.js";
+import { close } from "./chromium.mjs";
+import { archive, builder, programOf } from "./world.mjs";
+
+const [request, out] = process.argv.slice(2);
+const { place, native, runs } = JSON.parse(readFileSync(request, "utf8"));
+const made = await builder(place, native);
+const start = (bytes) => programOf(place, bytes);
+const results = [];
+try {
+  for (const { pack: path, files = {}, bug, filter } of runs) {
+    const pack = unpack(archive(path));
+    if (bug) files[bug.file] = withBug(textIn(pack, bug.file), bug);
+    const built = await made.build(pack, files);
+    results.push(await runTests(pack, built, { start, filter, first: bug?.test[0] }));
+  }
+} finally {
+  made.tools.close?.();
+  await close();
+}
+writeFileSync(out, JSON.stringify(results));

@@ -1,0 +1,125 @@
+// Tests the results and the stored edits of "Edit and run", with a fake test program.
+import assert from "node:assert/strict";
+import { beforeEach, test } from "node:test";
+import { Edits, OWN } from "../js/listings/edits.js";
+import { runTests, unexecuted, withBug } from "../js/listings/tests.js";
+
+const reportOf = (one) => JSON.stringify({ testsuites: [{ testsuite: [one] }] }, null, 1);
+const passes = (said = "") => ({ code: 0, said, report: reportOf({ result: "COMPLETED" }) });
+const skips = { code: 0, said: "", report: reportOf({ result: "SKIPPED" }) };
+const fails = { code: 1, said: "", report: reportOf({ failures: [{ failure: "a.cpp:3\nlost" }] }) };
+const aborts = (said) => ({ code: null, said, fell: "it aborted", report: null });
+
+/** `tests` has the outcome of each test of the suite S, or a function of the environment. */
+async function run(tests, options = {}, manifest = {}) {
+  const started = [];
+  const program = {
+    close() {},
+    async run({ args: [argument], env }) {
+      const list = `S.\n  ${Object.keys(tests).join("\n  ")}`;
+      if (argument === "--gtest_list_tests") return { code: 0, said: list };
+      const name = argument.split(".")[1];
+      started.push(name);
+      return tests[name].call?.(null, env) ?? tests[name];
+    },
+  };
+  const pack = { manifest: { scripts: [], omitted: [], tooLong: [], ...manifest } };
+  const built = { said: "", programs: [{}] };
+  return { ...(await runTests(pack, built, { start: () => program, ...options })), started };
+}
+
+test("a test that did not run is named, and is not counted as passed", async () => {
+  const manifest = { tooLong: ["S.Long"], omitted: ["code/node/run_test.cpp"] };
+  const result = await run({ A: passes(), Skips: skips, Long: passes() }, {}, manifest);
+  assert.equal(result.headline, "1 test ran and passed. Some tests did not run.");
+  assert.deepEqual(result.lines, [
+    "✓ Passed: S (1)",
+    "– Not run, because this page cannot run them: S.Skips, S.Long, node/run_test.cpp",
+  ]);
+});
+
+test("a run in which no test ran does not pass", async () => {
+  assert.equal((await run({ Skips: skips })).passed, false);
+});
+
+test("a bug's test runs first, and only its failure counts as catching the bug", async () => {
+  const tests = { A: fails, AB: passes() };
+  const missed = await run(tests, { first: "S.AB" });
+  assert.deepEqual([missed.started, missed.isCaught], [["AB", "A"], false]);
+  assert.equal((await run(tests, { first: "S.A" })).isCaught, true);
+});
+
+test("a test that hangs ends the run, but one that crashes does not", async () => {
+  const result = await run({ A: aborts(""), B: { late: true }, C: passes() });
+  assert.deepEqual(
+    result.tests.map(({ how }) => how),
+    ["crashed", "hung", "stopped"],
+  );
+  assert.equal(result.headline, "2 of 2 tests fail. Some tests did not run.");
+});
+
+test("each death statement must abort the program with its message", async () => {
+  const announced = ["death: a.cpp:4 too early\n", "death: a.cpp:5 too l.te\n"];
+  const withSecond = (second) => (env) =>
+    env
+      ? [aborts(`${announced[0]}it is too early`), second][env.DEATH_STATEMENT]
+      : passes(announced.join(""));
+  const passed = async (second) => (await run({ A: withSecond(second) })).passed;
+  assert.equal(await passed(aborts(`${announced[1]}it is too late`)), true);
+  assert.equal(await passed(aborts(`${announced[1]}another invariant`)), false);
+  assert.equal(await passed({ code: 0, said: `${announced[1]}too late` }), false);
+});
+
+test("a compile error runs no test", async () => {
+  const result = await runTests({}, { said: "code/a.cpp:3:5: error: no name\n" }, {});
+  assert.deepEqual([result.passed, result.lines], [false, ["code/a.cpp:3: no name"]]);
+});
+
+test("a bug replaces its lines, and a deletion leaves them as a comment", () => {
+  const bug = { line: 2, before: ["  b;"] };
+  assert.equal(withBug("a;\n  b;\n", { ...bug, after: ["  c;"] }), "a;\n  c;\n");
+  assert.equal(withBug("a;\n  b;\n", { ...bug, after: [] }), "a;\n  // b;\n");
+});
+
+test("an edit of a function that no test executes is noticed", () => {
+  const functions = ["f", "g", "h"].map((name, at) => [name, at + 1, at + 1, name === "f"]);
+  const edited = "// new\nf() { 1; }\ng() { 2; }\nh() {}";
+  assert.deepEqual(unexecuted(functions, "f() {}\ng() {}\nh() {}", edited), ["g"]);
+});
+
+const stored = new Map();
+const KEY = "raft-step-by-step.listings/log/own/a.cpp";
+const own = (original = "a") => new Edits("log", OWN, { "a.cpp": original });
+beforeEach(() => {
+  stored.clear();
+  globalThis.localStorage = {
+    getItem: (key) => stored.get(key) ?? null,
+    setItem: (key, value) => stored.set(key, value),
+    removeItem: (key) => stored.delete(key),
+  };
+});
+
+test("an edit in format 1 is read, and a damaged one is ignored", () => {
+  stored.set(KEY, '{"format":1,"base":97,"text":"b"}');
+  assert.deepEqual([own().changed, own().outdated], [{ "a.cpp": "b" }, []]);
+  assert.deepEqual(own("a newer text").outdated, ["a.cpp"]);
+  for (const value of ["{", '{"format":2,"text":"b"}', '{"format":1}']) {
+    stored.set(KEY, value);
+    assert.deepEqual(own().changed, {});
+  }
+});
+
+test("editing a deliberate bug leaves the reader's own edit alone", () => {
+  own().save("a.cpp", "mine");
+  new Edits("log", "S.A", { "a.cpp": "bug" }).save("a.cpp", "fixed");
+  assert.deepEqual(own().changed, { "a.cpp": "mine" });
+  own().save("a.cpp", "a");
+  assert.equal(stored.has(KEY), false);
+});
+
+test("an edit that the browser refuses to store lasts as long as the page", () => {
+  globalThis.localStorage.setItem = () => assert.fail("the storage is full");
+  const edits = new Edits("storage", OWN, { "a.cpp": "a" });
+  assert.equal(edits.save("a.cpp", "b"), false);
+  assert.deepEqual(edits.changed, { "a.cpp": "b" });
+});
