@@ -261,7 +261,7 @@ def _mend(exercise: Exercise, tree: dict[str, str]) -> Pack:
         "sources": mine,
         "pch": "tests" if tests else "std",
         "runs": "scenario" if exercise.plays else "tests",
-        "invariant": exercise.invariant if exercise.kind == "hunt" else "",
+        "invariant": exercise.accepted_invariants,
         "programs": [{"name": "", "objects": ["rest.o"], "headers": {}}],
     }
     return Pack(
