@@ -57,8 +57,8 @@ def _serve(site: LiveSite, address: str) -> None:
     try:
         if not site.opened:
             terminal.line(
-                "The front page, the introduction, the tutorial's first step and chapter 5 are "
-                "ready. The other pages follow."
+                "The front page, the introduction, the tutorial's first step and the chapter on "
+                "stepWithWaitOption are ready. The other pages follow."
             )
             site.build_text()
         if not site.complete:

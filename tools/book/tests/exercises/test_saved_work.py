@@ -1,4 +1,4 @@
-"""Answers, progress and an own tree open unchanged. saved_by_c5a26887.json has files as that
+"""Answers, progress and an own tree open unchanged. saved_work.c5a26887 has files as that
 release's `./book start`, `check`, `solution` and `own start --essentials` wrote them."""
 
 import json
@@ -9,7 +9,7 @@ import pytest
 from book.exercises import editor, judge, loop, model, progress, workspace
 from book.own import commands, folder
 
-SAVED = json.loads(Path(__file__).with_name("saved_by_c5a26887.json").read_text(encoding="utf-8"))
+SAVED = json.loads(Path(__file__).with_name("saved_work.c5a26887").read_text(encoding="utf-8"))
 RING = "code/csp/ring.hpp"
 
 
