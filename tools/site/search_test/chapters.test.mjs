@@ -30,7 +30,7 @@ for (const [name, queries] of Object.entries(sets))
     assert.ok(total - misses.length >= REQUIRED_SHARE * total, misses.join("\n"));
   });
 
-const skip = BOOK_QUERIES && "an edition has no API reference";
+const skip = Boolean(BOOK_QUERIES) && "an edition has no API reference";
 test("a method has a result in the API reference, and its parameter has none", { skip }, () => {
   const titles = engine.search("node::Node::readIndex").api.map(({ record }) => record.title);
   assert.match(titles[0], /\bNode::readIndex$/);
