@@ -84,8 +84,8 @@ def _section_slides(section, planted):
             found.append(_break(part))
         elif _is(part, "details", "question"):
             found.append(Slide("check", part[0].children, [], part.children[1:]))
-        elif _is(part, "details", "chapter-summary"):
-            found.append(Slide("card", [nodes.Text(_("Summary"))], part[1].children))
+        elif _is(part, "section", "card"):
+            found.append(Slide("card", _title(section), part.children))
     return found
 
 

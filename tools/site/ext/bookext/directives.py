@@ -113,14 +113,12 @@ class Aside(Boxed):
 
 
 class Card(Boxed):
-    """The summary repeats the chapter, so it is folded until a reader returns to look it up."""
+    """The box that holds a chapter's summary."""
 
     optional_arguments = 0
 
     def run(self):
-        title = make("summary", *own(self.state, _("Summary"), self.lineno))
-        card = make("section", *self.body(), class_="card", aria_label=_("Summary card"))
-        return [make("details", title, card, class_="fold chapter-summary")]
+        return [make("section", *self.body(), class_="card", aria_label=_("Summary card"))]
 
 
 class Legend(SphinxDirective):

@@ -35,7 +35,7 @@ ON_TOPIC = 4.0  # added to a section whose anchor or page has all of a flag's wo
 PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 FLAGS_PAGE = "docs/reference/flags"
 MESSAGES_PAGE = "docs/reference/messages"  # its remedies use flags without explaining them
-REVIEW_SECTIONS = {"self-check", "exercises", "references"}
+REVIEW_SECTIONS = {"summary", "self-check", "exercises", "references"}
 
 
 @dataclass(frozen=True, order=True)
