@@ -8,7 +8,7 @@ import os
 import shutil
 import sys
 
-from book.checks import links, pages, pypi
+from book.checks import decks, links, pages, pypi
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import BUILD
 from book.serving.browsers import chromium
@@ -37,6 +37,7 @@ def check(context: Context) -> Outcome:
         [pypi.python() if context.named else sys.executable, sys.executable]
     ):
         problems += sites.build(edition, SITE, BUILD_DIR / "doctrees", python=python)
+    problems += decks.translation_problems(SITE, edition.folder)
     valid, broken = links.check(SITE, edition.folder)
     if problems or broken:
         return Outcome(valid, len(problems + broken), "\n".join(problems + broken))

@@ -1,9 +1,13 @@
-"""The check `slides`: every chapter's deck can be shown without editing."""
+"""The check `slides`: every deck has its page's content, in a form that a slide can hold.
+
+Sizes need a browser, so tools/site/pages_test/slides.mjs measures them.
+"""
 
 from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from pathlib import Path
 from typing import Any
 
 from book.checks import pages
@@ -11,71 +15,138 @@ from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import ROOT
 from weave.story import load
 
+MAX_WORDS = 90  # of prose on one slide
+LEAD = "div/p[@class='s-lead']"
+
 
 def check(_: Context) -> Outcome:
     pages.ensure_pages()
     if not (pages.PAGES / "slides").is_dir():
         return Outcome(skipped="reveal.js is not installed, so the site has no slides")
-    slugs = [chapter.slug for chapter in load(ROOT).chapters]
-    errors = [
-        f"slides/{slug}.html: {fault}"
-        for slug in slugs
-        for fault in problems(
-            *(_read(f"{folder}/{slug}.html") for folder in ("chapters", "slides"))
-        )
-    ]
-    return of_errors(len(slugs), errors, "\n".join(errors))
+    chapters = {f"{chapter.slug}.html" for chapter in load(ROOT).chapters}
+    names = sorted(chapters | {file.name for file in (pages.PAGES / "slides").glob("*.html")})
+    errors = []
+    for name in names:
+        deck = _read(pages.PAGES / "slides" / name)
+        faults = list(wordy_slides(deck))
+        if name in chapters:
+            faults += problems(_read(pages.PAGES / "chapters" / name), deck)
+        errors += [f"slides/{name}: {fault}" for fault in faults]
+    return of_errors(len(names), errors, "\n".join(errors))
 
 
-def _read(page: str) -> str:
-    return (pages.PAGES / page).read_text(encoding="utf-8")
+def translation_problems(site: Path, folder: str) -> Iterator[str]:
+    """Compares the decks of the edition in `folder` with the English ones."""
+    for file in sorted((site / folder / "slides").glob("*.html")):
+        if _kinds(_parsed(_read(file))) != _kinds(_parsed(_read(site / "slides" / file.name))):
+            yield f"{folder}/slides/{file.name} does not have the slides of the English deck"
+
+
+def _read(file: Path) -> str:
+    return file.read_text(encoding="utf-8")
+
+
+def _parsed(text: str) -> Any:
+    from lxml import html  # imported here, because ./book installs it on demand
+
+    return html.fromstring(text)
+
+
+def _kinds(deck: Any) -> list[str]:
+    return [css.removeprefix("s-") for css in deck.xpath("//div/section/@class")]
+
+
+def _of_kind(deck: Any, kind: str) -> list[Any]:
+    return list(deck.xpath(f"//section[@class='s-{kind}']"))
 
 
 def _text(element: Any, path: str) -> str:
     return " ".join("".join(part.text_content() for part in element.xpath(path)).split())
 
 
+def wordy_slides(deck: str) -> Iterator[str]:
+    prose = "div//p[not(ancestor::figure or ancestor::*[contains(@class, 'b-walk')])]"
+    for slide in _parsed(deck).xpath("//div/section"):
+        if (words := sum(len(_text(p, ".").split()) for p in slide.xpath(prose))) > MAX_WORDS:
+            yield f"“{_text(slide, 'h2')}” has {words} words: shorten or divide its paragraph"
+
+
 def problems(chapter: str, deck: str) -> Iterator[str]:
     """Compares a chapter's page with its deck, both as HTML."""
-    from lxml import html  # imported here, because ./book installs it on demand
+    trees = _parsed(chapter), _parsed(deck)
+    for rule in (_outline, _scenes, _code, _order):
+        yield from rule(*trees)
 
-    page, slides = html.fromstring(chapter), html.fromstring(deck).xpath("//div/section")
-    kinds = [slide.get("class", "").removeprefix("s-") for slide in slides]
 
-    def slides_of_kind(kind: str) -> list[Any]:
-        return [
-            slide for slide, slide_kind in zip(slides, kinds, strict=True) if slide_kind == kind
-        ]
-
-    if [_text(slide, "h2")[-1:] for slide in slides_of_kind("question")] != ["?"]:
+def _outline(page: Any, deck: Any) -> Iterator[str]:
+    kinds = _kinds(deck)
+    if [_text(slide, "h2")[-1:] for slide in _of_kind(deck, "question")] != ["?"]:
         yield "needs one question: end The problem's account with a question in italics"
     elif kinds[kinds.index("question") + 1 :][:1] != ["idea"]:
         yield "the key idea must follow the question: write it, and add a picture, right after it"
-    elif not _text(idea := slides_of_kind("idea")[0], "div/p") or not (
+    elif not _text(idea := _of_kind(deck, "idea")[0], "div/p") or not (
         idea.xpath(".//svg") or "scene" in kinds[kinds.index("idea") :][:4]
     ):
         yield "the key idea lacks its words or its picture"
-    shown = {_text(a, ".") for slide in slides_of_kind("walk") for a in slide.xpath(".//li/p/a[1]")}
-    called = {_text(a, ".") for a in page.xpath("//*[contains(@class, 'b-walk')]//li/p/a[1]")}
+    calls = "//*[contains(@class, 'b-walk')]//li/p/a[1]"
+    called, shown = ({_text(a, ".") for a in tree.xpath(calls)} for tree in (page, deck))
     if not called or called - shown:
         yield f"lacks etcd's call path {', '.join(sorted(called - shown))}".strip()
-    titles = {_text(slide, "h2") for slide in slides}
-    for step in (_text(heading, ".").rstrip("§") for heading in page.xpath("//h3")):
+    titles = {_text(title, ".") for title in deck.xpath("//h2")}
+    for step in (_text(heading, ".").rstrip("§") for heading in page.xpath("//section[p[2]]/h3")):
         if step.startswith("Step ") and step not in titles:
-            yield f"has no slide for “{step}”"
-    for slide in slides_of_kind("code"):
-        name = re.findall(r"\w+", _text(slide, "(p[@class='s-lead']//code)[1]"))[-1:]
-        if name and name[0] not in re.findall(
-            r"\w+", "\n".join(part.text_content() for part in slide.xpath("div"))
-        ):
-            yield f"“{_text(slide, 'h2')}” introduces {name[0]}, but shows other code"
-    for slide in slides_of_kind("break"):
+            yield f"has no slide for “{step}”: state its points in an on-slide"
+    if page.xpath("//*[@id='what-it-does-not-guarantee']") and "limits" not in kinds:
+        yield "lacks the limits: start two of their paragraphs with a sentence in bold"
+    if len(page.xpath("//details[@class='question']")) != kinds.count("check"):
+        yield "lacks a question of the self-check"
+
+
+def _scenes(page: Any, deck: Any) -> Iterator[str]:
+    for figure in page.xpath("//figure[raft-scene][not(ancestor::details)]"):
+        name = figure.get("id")
+        slides = deck.xpath(f"//section[h2//a[substring-after(@href, '#')='{name}']]")
+        end = len(set(figure.xpath(".//@data-seq")))
+        pause = int(figure.find("raft-scene").get("until", end))
+        wanted = [pause, end] if figure.xpath("p[@class='scene-question']") else [end]
+        if [_lines_shown(slide, end) for slide in slides] != wanted:
+            yield f"{name} must be shown up to its question, and then whole"
+        elif len(slides) > 1 and _text(slides[0], "h2") == _text(slides[1], "h2"):
+            yield f"the title “{_text(slides[0], 'h2')}” answers a scene's question too early"
+
+
+def _lines_shown(slide: Any, end: int) -> int:
+    for stage in slide.xpath("div/div[@class='s-stage']"):
+        return int(stage.get("data-at", end))
+    return len(set(slide.xpath(".//@data-seq")))
+
+
+def _code(page: Any, deck: Any) -> Iterator[str]:
+    for slide in _of_kind(deck, "code"):
+        title, code = _text(slide, "h2"), _text(slide, "div//pre")
+        for excerpt in (page.get_element_by_id(name) for name in slide.xpath("div/figure/@id")):
+            block = [excerpt, *excerpt.xpath("ancestor::div[ancestor::section]")][:2][-1]
+            near = "preceding-sibling::p[position() < 3] | following-sibling::p[position() < 3]"
+            if not _words(_text(slide, LEAD)) <= _words(_text(block, near)):
+                yield f"“{title}” has a sentence that is not next to its code"
+            for offer in block.xpath("preceding-sibling::*[1][contains(@class, 'try-first')]"):
+                exercise = offer.xpath("substring-after(.//@href, '#exercise-')")
+                is_defined = re.search(rf"\b{_text(offer, 'code')}\([^;()]*\)( const)? {{", code)
+                if is_defined and exercise not in _text(slide, "div//figcaption"):
+                    yield f"“{title}” shows the answer to {exercise}, but does not say so"
+    for slide in _of_kind(deck, "break"):
         if not _text(slide, "h2//code") or not slide.xpath(".//*[contains(@class, 'x-ctx')]"):
             yield "asks what breaks, but does not show the function around the line"
-    outcomes = {_text(title, ".") for title in page.xpath("//raft-scene//title")}
-    questions = {""}  # the questions so far; a scene without a question may show its title
-    for slide, kind in zip(slides, kinds, strict=True):
-        question = _text(slide, "h2" if kind == "check" else "p[@class='s-lead']")
-        if kind == "scene" and question not in questions and _text(slide, "h2") in outcomes:
-            yield f"the title “{_text(slide, 'h2')}” answers a scene's question too early"
-        questions.add(question)
+
+
+def _words(text: str) -> set[str]:
+    return set(re.findall(r"\w+", text))
+
+
+def _order(page: Any, deck: Any) -> Iterator[str]:
+    names = "figure/@id | .//div[@class='picture-view']/svg[1]/@aria-label"
+    on_page = page.xpath(f".//{names}")
+    slides = deck.xpath("//section[@class='s-code' or @class='s-picture']")
+    shown = [name for slide in slides for name in slide.xpath(f"div/{names}") if name in on_page]
+    if shown != sorted(shown, key=on_page.index):
+        yield "does not keep the page's order of code and pictures"

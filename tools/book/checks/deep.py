@@ -496,7 +496,7 @@ def _beside_etcd() -> list[Check]:
         ),
         _deep(
             "slides",
-            "every deck has its question, key idea, call path and steps, and no early answer",
+            "every deck has its page's parts in order, whole scenes, few words and no early answer",
             decks.check,
             BOOK,
             depth=Depth.DEEP,

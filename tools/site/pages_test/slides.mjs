@@ -1,7 +1,8 @@
-// Checks that the content of every slide fits on its slide, in every deck.
+// Checks in every deck that each slide holds its content at a readable size, and that runs play.
 import { axe } from "./axe.mjs";
 
-const EDGE = 8; // pixels of tolerance for the padding of a picture or a font
+/** The smallest type in pixels, and the share of its box's width or height that a drawing fills. */
+const LEAST = { text: 20, code: 16, label: 12, filled: 0.6 };
 const STEPS = ["store", "elections", "replication", "commit", "persistence", "exactly-once"];
 const PRIMERS = ["what-raft-is-for", ...STEPS.map((step) => `evening-${step}`)].map(
   (name) => `slides/${name}.html`,
@@ -14,8 +15,8 @@ export async function checkSlides({ check, open }, chapters) {
       const { page, complaints, close } = await open(path);
       await page.waitForFunction(() => window.Reveal?.isReady());
       await page.setViewportSize({ width: 1280, height: 720 });
-      await playRuns(page);
-      const found = await page.evaluate(outside, EDGE);
+      const found = (await page.evaluate(measureSlides)).flatMap(faultsOf);
+      if (chapter === PRIMERS[0]) await crashNode(page);
       if (chapter === chapters[0]) complaints.push(await axe(page), await notes(page));
       await close();
       return [...complaints, ...found].filter(Boolean).slice(0, 3).join("; ");
@@ -23,35 +24,55 @@ export async function checkSlides({ check, open }, chapters) {
   }
 }
 
-/** Starts every run of a deck, and fails if a run gets no controls. */
-async function playRuns(page) {
-  for (const slide of await page.locator("section.s-run").all()) {
-    await slide.evaluate((shown) => window.Reveal.slide(window.Reveal.getIndices(shown).h));
-    await slide.locator(".play-main").click();
-  }
+/** The lecturer crashes a node on a slide, and can then turn the slide with the space bar. */
+async function crashNode(page) {
+  const slide = page.locator("section.s-scene").nth(1);
+  await slide.evaluate((shown) => window.Reveal.slide(window.Reveal.getIndices(shown).h));
+  if (await slide.locator(".stand-in").count()) return; // the site has no WebAssembly
+  await slide.locator(".play-panel > summary").click();
+  await slide.getByRole("button", { name: "Crash node 1" }).click();
+  await slide.locator(".cluster-card.s-down").waitFor();
+  await page.keyboard.press("Space");
+  await slide.and(page.locator(".past")).waitFor({ state: "attached" });
 }
 
-/** Runs in the page: steps through the deck, and lists the elements that overflow their slide. */
-function outside(edge) {
+function faultsOf(measured, at) {
+  const small = Object.keys(LEAST).filter((name) => measured[name] < LEAST[name]);
+  return [
+    measured.overflows && "overflows",
+    measured.isStuck && "has a run without controls",
+    ...small.map((name) => `has ${name} = ${measured[name].toFixed(1)}, below ${LEAST[name]}`),
+  ].flatMap((fault) => (fault ? `slide ${at + 1} ${fault}` : []));
+}
+
+/** Runs in the page: steps through the deck, and measures each slide. */
+export async function measureSlides() {
   const { Reveal } = window;
-  const overflowing = [];
-  const selector = "h1, h2, p, li, pre, svg.st, .s-picture svg, figure";
-  for (let number = 0; number < Reveal.getTotalSlides(); number++) {
+  const size = (element) => parseFloat(getComputedStyle(element).fontSize);
+  const found = [];
+  for (const [number, slide] of Reveal.getSlides().entries()) {
     Reveal.slide(number);
-    const slide = Reveal.getCurrentSlide();
-    const shown = [...slide.querySelectorAll(selector)].filter((part) => part.checkVisibility());
-    const boxes = shown.map((part) => part.getBoundingClientRect()).filter((box) => box.height);
-    const code = [...slide.querySelectorAll("pre")];
-    if (!boxes.length) overflowing.push(`slide ${number + 1} is empty`);
-    else if (
-      Math.min(...boxes.map((box) => box.top)) < 0 ||
-      Math.max(...boxes.map((box) => box.bottom)) > innerHeight - edge ||
-      Math.max(...boxes.map((box) => box.right)) > innerWidth - edge ||
-      code.some((listing) => listing.scrollWidth > listing.clientWidth + edge)
-    )
-      overflowing.push(`slide ${number + 1} overflows`);
+    await window.slideReady();
+    const all = (css) => [...slide.querySelectorAll(css)].filter((part) => part.checkVisibility());
+    const least = (css, measure) => Math.min(...all(css).map(measure));
+    found.push({
+      overflows: [slide, ...all(".s-body, .s-stage, pre")].some(
+        (box) => box.scrollHeight > box.clientHeight + 1 || box.scrollWidth > box.clientWidth + 1,
+      ),
+      isStuck: all(".s-stage").length > all(".s-stage .play-bar").length,
+      text: least("h2, .s-body p:not(figure *)", size),
+      code: least("pre", size),
+      label: Math.min(
+        least(".picture-view text:not(.seq)", (text) => size(text) * text.getScreenCTM().a),
+        least(".cluster-name", (name) => size(name) * name.currentCSSZoom),
+      ),
+      filled: least(".picture-view > svg", (svg) => {
+        const [ink, box] = [svg.getBBox(), svg.parentNode.getBoundingClientRect()];
+        return svg.getScreenCTM().a * Math.max(ink.width / box.width, ink.height / box.height);
+      }),
+    });
   }
-  return overflowing;
+  return found;
 }
 
 /** The speaker's window opens, and shows the first slide's notes. */

@@ -19,7 +19,8 @@ LINES_TYPED_PER_MINUTE = 5
 MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
 FOLDS = ("fold", "background")
-NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers", *FOLDS)
+NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers", "on-slide", *FOLDS)
+ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
 
@@ -58,7 +59,7 @@ def duration(minutes: int) -> str:
 def minutes_to_read_prose(text: str) -> int:
     """The reading time of a page that has no excerpts of the book's code."""
     prose = text.partition("\n.. for-teachers::")[0]  # these notes end the page
-    return Effort(len(WORD.findall(prose)), 0, 0, 0).minutes_to_read
+    return Effort(len(WORD.findall(ON_SLIDE.sub("", prose))), 0, 0, 0).minutes_to_read
 
 
 def is_unfolded(

@@ -4,17 +4,26 @@ import pytest
 
 from book.checks import decks
 
-CHAPTER = """<article><raft-scene><svg><title>The vote is lost</title></svg></raft-scene>
+CHAPTER = """<article><figure id="vote"><p class="scene-question">Who wins?</p>
+<raft-scene until="1"><svg><g data-seq="1"></g><g data-seq="2"></g></svg></raft-scene></figure>
 <div class="b-walk"><ul><li><p><a>raft.hup</a> campaigns</p></li></ul></div>
-<h3>Step 1: Vote<a>§</a></h3></article>"""
+<section><h3>Step 1: Vote<a>§</a></h3><p>Figure 7 has logs.</p>
+<div class="picture-view"><svg aria-label="logs"></svg></div><p>Time passes:</p>
+<p class="try-first"><a href="#exercise-clock">Try</a> <code>tick</code></p>
+<figure id="tick"></figure><div class="picture-view"><svg aria-label="timer"></svg></div></section>
+<section id="what-it-does-not-guarantee"></section><details class="question"></details></article>"""
 DECK = """<div>
-<section class="s-scene"><h2>What happens next?</h2><p class="s-lead">Who wins?</p></section>
-<section class="s-scene"><h2>The vote is lost</h2><p class="s-lead">Who wins?</p></section>
+<section class="s-scene"><h2><a href="#vote">A question</a></h2>
+<div><div class="s-stage" data-at="1"></div></div></section>
+<section class="s-scene"><h2><a href="#vote">The vote is lost</a></h2>
+<div><svg><g data-seq="1"></g><g data-seq="2"></g></svg></div></section>
 <section class="s-question"><h2>Who leads?</h2></section>
 <section class="s-idea"><h2>The key idea</h2><div><p>One vote.</p><svg></svg></div></section>
-<section class="s-walk"><ul><li><p><a>raft.hup</a> campaigns</p></li></ul></section>
-<section class="s-code"><h2>Step 1: Vote</h2><p class="s-lead"><code>tick</code></p>
-<div>void tick();</div></section>
+<section class="s-walk"><ul class="b-walk"><li><p><a>raft.hup</a> campaigns</p></li></ul></section>
+<section class="s-picture"><div class="picture-view"><svg aria-label="logs"></svg></div></section>
+<section class="s-code"><h2>Step 1: Vote</h2><div><p class="s-lead">Time passes:</p>
+<figure id="tick"><figcaption>clock</figcaption><pre>void tick() {</pre></figure></div></section>
+<section class="s-limits"></section><section class="s-check"></section>
 <section class="s-break"><h2>What breaks in <code>f</code>?</h2><i class="x-ctx"></i></section>
 </div>"""
 
@@ -31,11 +40,31 @@ def test_a_complete_deck_passes():
         ("<svg></svg>", "", "lacks its words or its picture"),
         ("raft.hup", "raft.Step", "lacks etcd's call path raft.hup"),
         ("Step 1: Vote", "Prove it", "no slide for “Step 1: Vote”"),
-        ("void tick", "void tickHeartbeat", "introduces tick, but shows other code"),
+        ("s-limits", "s-card", "lacks the limits"),
+        ("s-check", "s-card", "lacks a question of the self-check"),
+        ("Time passes:", "Figure 7 has logs.", "not next to its code"),
+        ("clock", "", "shows the answer to clock"),
+        ('"logs"', '"timer"', "order of code and pictures"),
+        ('<g data-seq="1"></g>', "", "and then whole"),
+        ('data-at="1"', "", "up to its question"),
         ("x-ctx", "x-add", "does not show the function"),
-        ("What happens next?", "The vote is lost", "too early"),
+        ("A question", "The vote is lost", "too early"),
     ],
 )
 def test_a_fault_is_reported(old, new, fault):
     [found] = decks.problems(CHAPTER, DECK.replace(old, new))
     assert fault in found
+
+
+def test_pasted_prose_is_reported():
+    assert list(decks.wordy_slides(DECK)) == []
+    [found] = decks.wordy_slides(DECK.replace("One vote.", "word " * 100))
+    assert "has 100 words" in found
+
+
+@pytest.mark.parametrize("translated, faults", [(DECK, 0), (DECK.replace("s-limits", "s-code"), 1)])
+def test_a_translated_deck_needs_the_same_slides(tmp_path, translated, faults):
+    for folder, text in (("slides", DECK), ("zh/slides", translated)):
+        (tmp_path / folder).mkdir(parents=True)
+        (tmp_path / folder / "log.html").write_text(text, encoding="utf-8")
+    assert len(list(decks.translation_problems(tmp_path, "zh"))) == faults

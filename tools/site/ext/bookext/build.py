@@ -1,6 +1,7 @@
 """What Sphinx is told: directives, generated pages, the files that go with them."""
 
 from bookext import (
+    deck_points,
     descriptions,
     directives,
     entry_pages,
@@ -41,6 +42,7 @@ from bookext import (
 MODULES = (
     nodes,
     pictures,
+    deck_points,
     descriptions,
     directives,
     etcd_index,

@@ -6,20 +6,33 @@ most important code, the limits of the guarantees, the `break-it` blocks, the se
 summary. The other text becomes speaker notes. The check `slides` tests every deck.
 """
 
-import math
-from dataclasses import dataclass, field
+import re
+from dataclasses import dataclass, field, replace
 
 from docutils import nodes
 
-from bookext import deck_code
-from bookext.deck_code import english, sentences, text_of, width
+from bookext import deck_code, deck_scene
+from bookext.deck_text import (
+    Sentence,
+    as_lead,
+    as_paragraph,
+    asks,
+    divided,
+    english,
+    english_words,
+    opening,
+    sentences,
+    text_of,
+)
 from bookext.nodes import element, raw
 from weave.pages.words import _
 
-MAX_INVARIANT_CHARACTERS = 900  # on one slide
-MAX_IDEA_CHARACTERS = 420
-MAX_WALK_LINES = 15  # the most lines of a call path on one slide
-MAX_POINTS = 4  # sentences on the slide of a step without code
+MAX_WORDS = 80  # of invariants or of the summary, on one slide
+MAX_IDEA_CHARACTERS = 300
+MAX_WALK_LINES = 11  # the most lines of a call path on one slide
+CITED_LINES = re.compile(
+    r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
+)
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
 
 
@@ -43,6 +56,22 @@ def slides(page):
     return [title_slide(chapter), *_section_slides(chapter, injected)]
 
 
+def numbered(series: list[Slide]) -> list[Slide]:
+    """Adds "1/2" and so on to the titles of slides that continue each other."""
+    if len(series) < 2:
+        return series
+    marks = (f" {at + 1}/{len(series)}" for at in range(len(series)))
+    return [
+        replace(slide, title=[*slide.title, nodes.inline("", mark, classes=["s-part"])])
+        for slide, mark in zip(series, marks)
+    ]
+
+
+def drawing(figure: nodes.Element) -> nodes.Node:
+    """Returns the drawing of a `picture`, or the initial state of an `interactive` figure."""
+    return raw(figure["drawing"]) if "drawing" in figure else figure[0]
+
+
 def promise(page):
     """Returns the chapter's `:promise:` paragraph in a list, which is empty if there is none."""
     return [n for n in page.findall(nodes.paragraph) if "chapter-promise" in n["classes"]]
@@ -57,44 +86,58 @@ def _section_slides(section, planted):
     """Returns the slides of a section and of its subsections."""
     found, parts = [], section.children
     invariants = [n for n in parts if _has(n, "b-invariant")]
+    excerpt = question = None
+    used: list[nodes.Element] = []
     if "the-problem" in section["ids"] + section.parent["ids"] and _question(section)[0]:
-        idea, picture = _idea(section)
-        found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
-        parts = [part for part in parts if part is not picture]
+        question = parts[_question(section)[0]]
+        idea, used = _idea(section)
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _prose(section)))
-    else:
-        found += _step(section, planted)
-    found += [Slide("invariants", [nodes.Text(_("Invariants"))], g) for g in _groups(invariants)]
+    elif "prove-it" not in section["ids"]:
+        excerpt = deck_code.best_excerpt(section, planted)
     for part in parts:
-        # The section "map" is too detailed for a slide.
-        if isinstance(part, nodes.section) and "map" not in part["ids"]:
+        if part in used:
+            continue
+        if part is question:
+            found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
+        elif part is excerpt:
+            shown = deck_code.shortened(part)
+            found.append(_code(_title(section), shown, deck_code.lead(part, shown), section))
+        elif part in invariants[:1]:
+            found += _statements("invariants", _("Invariants"), invariants)
+        elif not isinstance(part, nodes.section):
+            found += _block_slides(part, section)
+        elif "map" not in part["ids"]:  # the map is too detailed for a slide
             found += _section_slides(part, planted)
-        elif _has(part, "b-walk"):
-            found += _walk(part, section)
-        elif _has(part, "b-etcd"):
-            found += _etcd_listing(part, section)
-        elif _is(part, "figure", "scene"):
-            found.append(_scene(part))
-        elif _is(part, "figure", "interactive"):
-            found.append(Slide("figure", _title(section), [part], part.children[1:]))
-        elif _is(part, "figure", "picture"):
-            found.append(_picture(part, section))
-        elif _has(part, "b-break"):
-            found.append(_break(part))
-        elif _is(part, "details", "question"):
-            found.append(Slide("check", part[0].children, [], part.children[1:]))
-        elif _is(part, "section", "card"):
-            found.append(Slide("card", _title(section), part.children))
     return found
 
 
-def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
-    """Returns the slide of the key idea, and the picture that this slide uses.
+def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
+    if _has(part, "on-slide"):
+        return [composed(part, section)]
+    if _has(part, "b-walk"):
+        return _walk(part, section)
+    if _has(part, "b-etcd"):
+        return _etcd_listing(part, section)
+    if _is(part, "figure", "scene"):
+        return _scene(part)
+    if _is(part, "figure", "picture"):
+        return [_picture(part, section)]
+    if _has(part, "b-break"):
+        return [_break(part)]
+    if _is(part, "details", "question"):
+        return [Slide("check", as_lead(list(sentences(part[0]))), [], part.children[1:])]
+    if card := next((n for n in part.findall(element) if _is(n, n["tag"], "card")), None):
+        return _statements("card", _("Summary"), card.children)
+    return []
 
-    The text is the first paragraph or caption after the chapter's question. The picture is the next
-    one in the section, or else the last one before the question. If a scene comes first, the
-    scene's own slides show the idea.
+
+def _idea(section: nodes.section) -> tuple[list[Slide], list[nodes.Element]]:
+    """Returns the slide of the key idea, and the parts of the page that this slide uses.
+
+    The text is the first paragraph, caption or `on-slide` after the chapter's question. The picture
+    is the next one in the section, or else the last one before the question. If a scene comes
+    first, the scene's own slides show the idea.
     """
     at = _question(section)[0] + 1
     after = [
@@ -108,111 +151,103 @@ def _idea(section: nodes.section) -> tuple[list[Slide], nodes.Element | None]:
     ]
     figures += [part for part in reversed(before) if _is(part, "figure", "picture")]
     if not figures:
-        return [], None
+        return [], []
     picture = figures[0]
     caption = [part for node in picture.children[1:] for part in node.children]
     prose = [] if after[0] is picture else after
     paragraphs = [part for part in (*prose, *caption) if isinstance(part, nodes.paragraph)]
-    if _is(picture, "figure", "scene"):
-        shown, picture = [], None
-    else:
-        shown = [raw(picture["drawing"]) if _is(picture, "figure", "interactive") else picture[0]]
-    lead = _opening(paragraphs[0], MAX_IDEA_CHARACTERS)
-    return [Slide("idea", [nodes.Text(_("The key idea"))], shown, paragraphs[:1], lead)], picture
+    used = [] if _is(picture, "figure", "scene") else [picture]
+    shown, lead = list(map(drawing, used)), opening(paragraphs[0], MAX_IDEA_CHARACTERS)
+    if _has(after[0], "on-slide"):
+        lead = [[nodes.Text(" "), *item[0].children] for item in after[0][1]]
+        used.append(after[0])
+    return [Slide("idea", [nodes.Text(_("The key idea"))], shown, paragraphs, as_lead(lead))], used
 
 
-def _step(section: nodes.section, planted: list[str]) -> list[Slide]:
-    """Returns the slides with a section's code, or a step's main sentences if it has no code."""
-    title, notes = _title(section), _prose(section)
-    if shown := deck_code.best_excerpt(section, planted):
-        lead = deck_code.lead(section, shown)
-        return [
-            Slide("code", title, [part], notes, lead if deck_code.fits(lead, part) else [])
-            for part in deck_code.in_parts(shown)
-        ]
-    if not english(section.next_node(nodes.title)).startswith("Step "):
-        return []
-    paragraphs = [part for part in section.children if isinstance(part, nodes.paragraph)]
-    openings = (
-        _opening(part, deck_code.MAX_LEAD_CHARACTERS * 2 // len(paragraphs)) for part in paragraphs
-    )
-    points = [nodes.paragraph("", "", *(n.deepcopy() for n in one)) for one in openings]
-    return [Slide("points", title, points[:MAX_POINTS], notes)]
+def _code(
+    title: list[nodes.Node], shown: nodes.Node, lead: list[Sentence], section: nodes.section
+) -> Slide:
+    code = deck_code.highlighted(shown, lead)
+    return Slide("code", title, [code], _prose(section), as_lead(lead))
+
+
+def composed(block: nodes.Element, section: nodes.section) -> Slide:
+    """Returns the slide of an `on-slide` directive."""
+    heading, content = block.children
+    title = heading.children or _title(section)
+    if isinstance(content, nodes.bullet_list):
+        points = [as_paragraph(item[0].children) for item in content]
+        return Slide("points", title, points, _prose(section))
+    return replace(_picture(content, section), title=title)
 
 
 def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
     """Returns the slides of a call path. A long path is split at hand-offs between goroutines."""
-    caption, *legs, _key = walk.children
-    target = _walk_lines(legs) / math.ceil(_walk_lines(legs) / MAX_WALK_LINES)
-    groups: list[list[nodes.Element]] = [[]]
-    for at, leg in enumerate(legs):
-        with_half_of_next = _walk_lines(groups[-1]) + _walk_lines(legs[at : at + 2]) / 2
-        if _has(leg, "walk-hand-off") and with_half_of_next > target:
-            groups.append([])
-        groups[-1].append(leg)
-    slides = []
-    for group in groups:
-        copies = (leg.deepcopy() for leg in group)
-        box = nodes.container("", *copies, classes=walk["classes"])
+    caption, *parts, _key = walk.children
+    legs: list[list[nodes.Element]] = [[]]
+    for part in parts:
+        if _has(part, "walk-hand-off"):
+            legs.append([])
+        legs[-1].append(part.deepcopy())
+    found = []
+    for group in divided(legs, _walk_lines, MAX_WALK_LINES):
+        box = nodes.container("", *(part for leg in group for part in leg), classes=walk["classes"])
         title = [nodes.Text(_("How etcd does it"))]
-        slides.append(Slide("walk", title, [box], _prose(section), caption.children))
-    return slides
-
-
-def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
-    """Returns the slides with lines of etcd. The caption leads the first slide if it fits."""
-    figure, *caption = box.children
-    title, notes = [nodes.Text(_("In etcd’s source"))], [*caption, *_prose(section)]
-    found = [Slide("code", title, [part], notes) for part in deck_code.in_parts(figure)]
-    if caption and deck_code.fits(caption[0].children, found[0].shown[0]):
-        found[0].lead = caption[0].children
-    return found
+        found.append(Slide("walk", title, [box], _prose(section), caption.children))
+    return numbered(found)
 
 
 def _walk_lines(parts: list[nodes.Element]) -> int:
     return sum(1 for part in parts for _line in part.findall(nodes.paragraph))
 
 
-def _groups(invariants: list[nodes.Element]) -> list[list[nodes.Element]]:
-    """Divides the invariants, in order, into groups that each fit on a slide."""
-    groups: list[list[nodes.Element]] = []
-    for invariant in invariants:
-        together = [*groups[-1], invariant] if groups else []
-        if together and sum(width(each.astext()) for each in together) <= MAX_INVARIANT_CHARACTERS:
-            groups[-1] = together
-        else:
-            groups.append([invariant])
-    return groups
+def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
+    figure, *caption = box.children
+    title, lead = [nodes.Text(_("In etcd’s source"))], opening(caption[0]) if caption else []
+    return numbered([_code(title, part, lead, section) for part in deck_code.etcd_parts(figure)])
 
 
-def _scene(figure):
-    """Returns a scene with its question and answer. slides.py splits it into several slides."""
-    question = next((n for n in figure.children if _is(n, "p", "scene-question")), None)
-    answer = next((n for n in figure.children if _is(n, "details", "answer")), None)
-    return Slide(
-        "scene",
-        question.children[1:] if question else [],
-        [figure],
-        answer.children[1:] if answer else [],
-    )
+def _statements(kind: str, title: str, blocks: list[nodes.Element]) -> list[Slide]:
+    groups = divided(blocks, english_words, MAX_WORDS)
+    return numbered([Slide(kind, [nodes.Text(title)], group) for group in groups])
+
+
+def _scene(figure: nodes.Element) -> list[Slide]:
+    """Returns the run up to its question, and then the whole run with the start of the answer.
+
+    A scene's title states its outcome, so only the last slide has that title.
+    """
+    parts = list(figure.findall(element))
+    question = next((n for n in parts if _is(n, "p", "scene-question")), None)
+    answer = [p for n in parts if _is(n, "details", "answer") for p in n[1].children]
+    outcome = next(n for n in parts if _is(n, "span", "scene-title")).astext().rstrip(".。")
+
+    def slide(title: str, lead: list[nodes.Node], at: int | None) -> Slide:
+        link = nodes.reference("", title, refid=figure["attrs"]["id"])
+        shown = deck_scene.view(figure, at, _cited(lead))
+        return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
+
+    found = [slide(outcome, as_lead(opening(answer[0])) if answer else [], None)]
+    if question:
+        asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
+        found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
+    return found
+
+
+def _cited(text: list[nodes.Node]) -> list[int]:
+    """Returns the lines of a scene that a text mentions."""
+    ranges = CITED_LINES.findall(text_of(text))
+    return [line for first, last in ranges for line in range(int(first), int(last or first) + 1)]
 
 
 def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
     """Returns a slide with the drawing and the start of its caption. The notes have all of it."""
-    drawing, *rest = figure.children
-    caption = [part for node in rest for part in node.children]
-    lead = _opening(caption[0], deck_code.MAX_LEAD_CHARACTERS) if caption else []
-    return Slide("picture", _title(section), [drawing], caption, lead)
-
-
-def _opening(paragraph: nodes.Element, characters: int) -> list[nodes.Node]:
-    """The first sentence, and as many of the following sentences as fit."""
-    parts: list[nodes.Node] = []
-    for sentence in sentences(paragraph):
-        if parts and width(text_of([*parts, *sentence])) > characters:
-            break
-        parts += sentence
-    return parts
+    caption = [part for node in figure.children[1:] for part in node.children]
+    title, lead = _title(section), as_lead(opening(caption[0])) if caption else []
+    if _is(figure, "figure", "interactive"):
+        # The title links to the figure on the chapter's page, which has the controls.
+        title = [raw(f'<a href="#{figure["attrs"]["id"]}">'), *title, raw("</a>")]
+    return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], lead)
 
 
 def _break(box):
@@ -227,9 +262,9 @@ def _limits(section):
     """Returns the emphasized lead sentences of a section such as "What it does not guarantee"."""
     if not english(section.next_node(nodes.title)).startswith("What "):
         return []
-    leads = [n[0] for n in section.children if isinstance(n, nodes.paragraph) and len(n)]
-    found = [lead for lead in leads if isinstance(lead, nodes.emphasis | nodes.strong)]
-    return [nodes.paragraph("", "", lead.deepcopy()) for lead in found] if len(found) > 1 else []
+    paragraphs = [part for part in section.children if isinstance(part, nodes.paragraph)]
+    leads = [next(sentences(part)) for part in paragraphs if english(part).startswith("*")]
+    return list(map(as_paragraph, leads)) if len(leads) > 1 else []
 
 
 def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
@@ -239,7 +274,7 @@ def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
         for at, part in enumerate(section.children)
         if isinstance(part, nodes.paragraph)
         for node in part
-        if isinstance(node, nodes.emphasis) and node.astext().endswith(("?", "？"))
+        if isinstance(node, nodes.emphasis) and asks([node])
     ]
     return found[-1] if found else (0, _title(section))
 

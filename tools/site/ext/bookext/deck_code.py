@@ -2,92 +2,110 @@
 
 from __future__ import annotations
 
-import math
 import re
-import unicodedata
-from collections.abc import Iterator, Sequence
+from collections import Counter
 
 from docutils import nodes
 
+from bookext import deck_abridge
+from bookext.deck_abridge import LINE, MAX_LINES, Row, code_of
+from bookext.deck_text import (
+    MAX_LEAD_CHARACTERS,
+    Sentence,
+    divided,
+    english,
+    introduces,
+    sentences,
+    text_of,
+    width,
+)
 from bookext.nodes import raw
+from weave.pages.words import _
 
-LINES = range(3, 27)  # the length of the code or command output that a section should show
-MAX_LINES = 18  # on one slide; more would be too small to read in a lecture hall
-MAX_COLUMNS = 120  # longer lines would be too small to read in a lecture hall
-LINE = re.compile(r'<(?:span|ins|del) class="x-line(?![^"]*x-comment)')
-FOLDED_COMMENT = re.compile(r'<(span|ins|del) class="x-line[^"]*x-comment[^\n]*\n</\1>')
+LINES = range(3, MAX_LINES + 1)  # the length of the code or output that a section should show
+MAX_ETCD_LINES = 24  # the caption may be about any statement, so none is omitted
+MAX_COLUMNS = 105  # longer lines would be too small to read in a lecture hall
+MAX_MARKS = 3  # an identifier that occurs more often points to no particular line
+# A sentence with one of these words needs the sentence before it.
+REFERS_BACK = re.compile(
+    r"^\s*(?:Otherwise|Instead|It|This|That|Every other|In the picture|否则|它|图中|在图中)"
+    r"|\b(?:does so|such an?|those|both numbers|this way|the same idea|instead(?! of))\b"
+    r"|\b(?:makes|to|until|fit) that\b|这样的|这种|这些|这一点|这项|同样的"
+)
+CONNECTIVE = re.compile(r"\s+therefore\b|^\s*(?:因此|所以|于是)，?")
 STOP_WORDS = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
-# The English sources have one sentence per line.
-SENTENCE_END = re.compile(r'[.?!][”")]*(?=\n| +[A-Z]|$)|[。？！][”）]*')
-# A sentence such as "A node meets two kinds of failure.", which says nothing without the next ones.
-ANNOUNCEMENT = re.compile(r"[^:,.`]*\b(?:two|three|four|five|six|several)\b[^:,.`]*\.", re.I)
-MAX_LEAD_CHARACTERS = 280  # three lines on a slide
-
-Sentence = list[nodes.Node]
 
 
-def text_of(parts: Sequence[nodes.Node]) -> str:
-    return "".join(part.astext() for part in parts)
+def _names(sentence: Sentence) -> list[str]:
+    """Returns the last identifier of each piece of code in a sentence."""
+    pieces = (one.astext() for part in sentence for one in part.findall(nodes.literal))
+    return [name for piece in pieces for name in re.findall(r"\w+", piece)[-1:]]
 
 
-def width(text: str) -> int:
-    """Returns the length of a text in Latin letters. A Chinese character is as wide as two."""
-    return sum(1 + (unicodedata.east_asian_width(letter) in "WF") for letter in text)
+def _identifiers(shown: nodes.Node) -> set[str]:
+    return set(re.findall(r"\w+", re.sub(r"//.*", "", code_of(shown.astext().split("<pre")[-1]))))
 
 
-def english(node: nodes.Element) -> str:
-    """Returns the English source of a title or a paragraph, even if it has been translated."""
-    return str(node.rawsource or node.astext())
+def _subjects(shown: nodes.Node) -> set[str]:
+    """Returns the functions and types that an excerpt's caption names."""
+    scopes = "".join(re.findall(r'x-scope">(.*?)</', shown.astext()))
+    return {scope.rpartition("::")[2] for scope in scopes.split(", ")}
 
 
-def sentences(paragraph: nodes.Element) -> Iterator[Sentence]:
-    """Yields the inline nodes of each sentence."""
-    sentence: Sentence = []
-    for node in paragraph.children:
-        if not isinstance(node, nodes.Text):
-            sentence.append(node)
-            if isinstance(node, nodes.strong) and node.astext().endswith((".", "。")):
-                yield sentence
-                sentence = []
+def is_about(sentence: Sentence, shown: nodes.Node) -> bool:
+    """Whether the code has the first identifier that the sentence names, and most of the others."""
+    is_shown = [name in _identifiers(shown) for name in _names(sentence)]
+    return any(is_shown[:1]) and 2 * sum(is_shown) > len(is_shown)
+
+
+def _neighbours(excerpt: nodes.Element, direction: int) -> list[nodes.paragraph]:
+    """Returns the paragraphs between an excerpt and the next other block, the nearest first."""
+    found = []
+    for node in excerpt.parent.children[excerpt.parent.index(excerpt) :: direction][1:]:
+        if isinstance(node, nodes.paragraph):
+            found.append(node)
+        elif "on-slide" in node["classes"]:
             continue
-        text, begin = node.astext(), 0
-        for end in SENTENCE_END.finditer(text):
-            if end.end() < len(text) or node is paragraph[-1] or end[0][0] in "。？！":
-                yield [*sentence, nodes.Text(text[begin : end.end()])]
-                sentence, begin = [], end.end()
-        sentence.append(nodes.Text(text[begin:]))
-    if text_of(sentence).strip():
-        yield sentence
+        elif node.get("tag") != "p" and not node.astext().startswith("<div"):
+            break
+    return found
 
 
-def _code_of(node: nodes.Node) -> str:
-    return re.sub(r"<[^>]*>", "", node.astext())
+def _fit(chosen: list[Sentence], characters: float = MAX_LEAD_CHARACTERS) -> bool:
+    return sum(width(text_of(one)) for one in chosen) <= characters
 
 
-def fits(sentence: Sentence, shown: nodes.Node) -> bool:
-    """Whether the sentence is short, and the first identifier that it names is in the code."""
-    names = [one.astext() for part in sentence for one in part.findall(nodes.literal)]
-    words = (re.findall(r"\w+", name) for name in names[:1])
-    in_code = set(re.findall(r"\w+", re.sub(r"//.*", "", _code_of(shown))))
-    is_shown = all(found and found[-1] in in_code for found in words)
-    return is_shown and width(text_of(sentence)) <= MAX_LEAD_CHARACTERS
+def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
+    """Returns what the paragraphs next to an excerpt say about its `shown` lines, if anything.
+
+    That is the sentence before the excerpt that names its function or leads up to it, or else the
+    opening of a paragraph after the excerpt.
+    """
+    choices: list[list[Sentence]] = []
+    present = _identifiers(shown)
+    for paragraph in _neighbours(excerpt, -1)[:1]:
+        if legend := _legend(paragraph, excerpt):
+            return [legend]
+        every = list(sentences(paragraph))
+        subjects = _subjects(excerpt) & present
+        places = [at for at, one in enumerate(every) if subjects & set(_names(one))]
+        if introduces(every[-1]) or is_about(every[-1], shown):
+            places.append(len(every) - 1)
+        for at in places:
+            pair, alone = every[max(0, at - 1) : at + 1], every[at : at + 1]
+            is_short = _fit(alone, MAX_LEAD_CHARACTERS / 4)
+            needs_reason = is_short or CONNECTIVE.search(text_of(every[at]))
+            choices += [pair, alone] if needs_reason else [alone, pair]
+    after = (next(sentences(paragraph)) for paragraph in _neighbours(excerpt, 1)[:2])
+    choices += [[one] for one in after if is_about(one, shown) and not introduces(one)]
+    for first, *rest in filter(_fit, choices):
+        if not REFERS_BACK.search(text_of(first)):
+            return [list(map(_without_connective, first)), *rest]
+    return []
 
 
-def lead(section: nodes.section, shown: nodes.Node) -> Sentence:
-    """Returns the section's first sentence, or else the nearest sentence that `fits` the code."""
-    at = section.index(shown)
-    before = [node for node in section.children[:at] if isinstance(node, nodes.paragraph)]
-    after = [node for node in section.children[at:] if isinstance(node, nodes.paragraph)]
-    if before and (legend := _legend(before[-1], shown)):
-        return legend
-    announcements = [text_of(next(sentences(p))) for p in before if ANNOUNCEMENT.match(english(p))]
-    choices = [next(sentences(paragraph)) for paragraph in before[:1]]
-    # A sentence that ends with a colon may introduce other code.
-    choices = [one for one in choices if not text_of(one).endswith((":", "："))]
-    choices += reversed([one for paragraph in before[-1:] for one in sentences(paragraph)])
-    choices += [next(sentences(paragraph)) for paragraph in after[:1]]
-    choices = [one for one in choices if text_of(one) not in announcements]
-    return next((one for one in choices if fits(one, shown)), [])
+def _without_connective(node: nodes.Node) -> nodes.Node:
+    return nodes.Text(CONNECTIVE.sub("", node.astext())) if isinstance(node, nodes.Text) else node
 
 
 def _legend(paragraph: nodes.paragraph, shown: nodes.Node) -> Sentence:
@@ -107,7 +125,7 @@ def _is_output(node: nodes.Node) -> bool:
 
 def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | None:
     """Returns an excerpt that fits on a slide. If none fits, returns the shortest excerpt, or a
-    command's output if the section has no code.
+    command's output that a sentence introduces if the section has no code.
 
     If several excerpts fit, prefers one that a `break-it` changes, then the best match with the
     section's title, then the longest. An excerpt that `_is_subject` takes precedence.
@@ -124,46 +142,75 @@ def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | Non
         return min(code, key=lambda node: (_lines(node) < LINES.start, _lines(node)))
     runs = [n for n in section.children if _is_output(n) and _printed(n) in LINES]
     readable = [n for n in runs if max(map(len, n.astext().splitlines())) <= MAX_COLUMNS]
-    return max(readable, key=_printed, default=None)
+    return max(filter(_is_explained, readable), key=_printed, default=None)
+
+
+def _is_explained(output: nodes.Element) -> bool:
+    return any(english(p).endswith(":") or _legend(p, output) for p in _neighbours(output, -1)[:1])
+
+
+def _quoted(paragraphs: list[nodes.paragraph]) -> list[str]:
+    """Returns the identifiers that the English source of these paragraphs sets as code."""
+    return [name for part in paragraphs for name in re.findall(r"(\w+)(?:\(\))?`", english(part))]
 
 
 def _is_subject(node: nodes.Node, section: nodes.section) -> bool:
-    """Whether the excerpt fits on two slides, and defines a function that the section's first
+    """Whether the excerpt needs little shortening, and defines a function that the section's first
     paragraph names and that shares a word with the section's title."""
     opening = [part for part in section.children if isinstance(part, nodes.paragraph)][:1]
-    caption = re.findall(r"\w+", "".join(re.findall(r"x-scope.*?</figcaption>", node.astext())))
-    names = [name for part in opening for name in part.findall(nodes.literal)]
-    is_named = any(name.astext() in caption and _title_matches(name, section) for name in names)
-    return is_named and LINES.start <= _lines(node) <= 2 * MAX_LINES
+    names = set(_quoted(opening))
+    is_named = any(_title_matches(nodes.Text(name), section) for name in names & _subjects(node))
+    return is_named and LINES.start <= _lines(node) <= 1.5 * MAX_LINES
 
 
-def in_parts(node: nodes.Node) -> list[nodes.Node]:
-    """Divides a long excerpt or output into parts that fit on a slide, without folded comments."""
-    if _is_output(node) and _printed(node) >= MAX_LINES:
-        command, *rows = node.astext().splitlines()
-        is_table = len({len(row.split()) for row in rows}) == 1
-        head = [command, rows.pop(0)] if is_table else [command]
-        half = math.ceil(len(rows) / 2)
-        texts = ("\n".join(head + part) for part in (rows[:half], rows[half:]))
-        return [nodes.literal_block(text, text, language="console") for text in texts]
-    html = FOLDED_COMMENT.sub("", node.astext())
-    if _lines(node) <= MAX_LINES:
-        return [node if html == node.astext() else raw(html)]
-    starts = [found.start() for found in LINE.finditer(html)]
-    end = html.index("</code></pre>", starts[-1])
-    size = math.ceil(len(starts) / math.ceil(len(starts) / MAX_LINES))
-    cuts = [*starts[::size], end]
-    # Two parts meet at a blank line if possible, so that functions stay whole.
-    for at in range(max(LINES.start, len(starts) - MAX_LINES), min(MAX_LINES, len(starts) - 2)):
-        if not _code_of(raw(html[starts[at - 1] : starts[at]])).strip():
-            cuts = [starts[0], starts[at], end]
-    return [raw(html[: starts[0]] + html[a:b] + html[end:]) for a, b in zip(cuts, cuts[1:])]
+def shortened(excerpt: nodes.Element) -> nodes.Node:
+    """Returns as much of an excerpt as one slide can show."""
+    if _is_output(excerpt):
+        return excerpt
+    weights = Counter(_quoted(_neighbours(excerpt, 1)) * 2)
+    weights.update(_quoted(_neighbours(excerpt, -1)[:1]) * 10)
+    head, rows, tail = deck_abridge.split(excerpt.astext())
+    kept = deck_abridge.abridged(rows, weights)
+    if deck_abridge.without_comments(kept) != deck_abridge.without_comments(rows):
+        # The caption may name definitions that are no longer shown.
+        head = re.sub(r'<code class="x-scope">[^<]*,[^<]*</code>', "", _marked(head))
+    return _joined(head, kept, tail)
+
+
+def etcd_parts(listing: nodes.Node) -> list[nodes.Node]:
+    """A long listing of etcd loses its comments, and then is divided between two statements."""
+    head, rows, tail = deck_abridge.split(listing.astext())
+    if len(rows) > deck_abridge.COMFORTABLE_LINES:
+        head = _marked(head) if any(row.text and not row.code for row in rows) else head
+        rows = deck_abridge.without_comments(rows)
+    starts = sorted({0, len(rows), *(span.start for span in deck_abridge.statements(rows, 2))})
+    groups = divided([rows[a:b] for a, b in zip(starts, starts[1:])], len, MAX_ETCD_LINES)
+    return [_joined(head, [row for piece in group for row in piece], tail) for group in groups]
+
+
+def _marked(head: str) -> str:
+    return head.replace("</figcaption>", f"<span>{_('abridged')}</span></figcaption>")
+
+
+def _joined(head: str, rows: list[Row], tail: str) -> nodes.Node:
+    return raw(head + "".join(row.html for row in rows) + tail)
+
+
+def highlighted(shown: nodes.Node, chosen: list[Sentence]) -> nodes.Node:
+    """Marks the identifiers that the sentences name, so that the class finds them in the code."""
+    if not isinstance(shown, nodes.raw):
+        return shown
+    html = shown.astext()
+    for name in (name for one in chosen for name in _names(one)):
+        marked, count = re.subn(rf'(<span class="n\w*)(">{name}</span>)', r"\1 s-named\2", html)
+        html = marked if count <= MAX_MARKS else html
+    return raw(html)
 
 
 def _title_matches(node: nodes.Node, section: nodes.section) -> int:
     """Counts how often the four-letter prefixes of the title's words occur in the code."""
     title = english(section[0]).partition(": ")[2].lower()
-    code = _code_of(node).lower()
+    code = code_of(node.astext().split("<pre")[-1]).lower()
     return sum(code.count(stem) for stem in re.findall(r"\b\w{4}", title) if stem not in STOP_WORDS)
 
 

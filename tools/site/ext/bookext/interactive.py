@@ -47,9 +47,8 @@ class Interactive(Boxed):
             id=self.serial(f"figure-{name}"),
             style=f"--w:{shown['width']}px",
         )
-        # The slide that presents the chapter's key idea may reuse this drawing.
+        # The slides show this drawing.
         figure["drawing"] = f'<div class="picture-view">{shown["wide"]}</div>'
-        figure["slide"] = shown["wide"] + sentence
         return [figure]
 
     def _initial_state(self, name: str) -> dict[str, Any]:

@@ -41,7 +41,7 @@ SKIPPED = (
 )
 # A result must not reveal an answer, and lists of links do not describe the page itself.
 SKIPPED_CLASSES = {
-    *("answer", "hint", "solution", "for-teachers"),
+    *("answer", "hint", "solution", "for-teachers", "on-slide"),
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
 }
 MAX_SUMMARY = 160  # characters of a symbol's comment

@@ -45,7 +45,7 @@ def test_the_page_and_the_slides_show_the_initial_state_without_scripts(tmp_path
     assert "The write to sector 2 is lost" in html and "A caption." in html
     assert "play/figures/start.js" in html and 'class="figure-controls" hidden inert' in html
     [_, slide] = deck.slides(app.env.get_doctree("index"))
-    assert slide.kind == "figure" and "entry 3 is torn" in slide.shown[0]["slide"]
+    assert slide.kind == "picture" and "Records &amp; sectors." in slide.shown[0].astext()
 
 
 def test_the_slide_of_the_key_idea_shows_a_figure_without_its_controls(tmp_path: Path) -> None:

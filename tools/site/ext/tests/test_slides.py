@@ -1,8 +1,9 @@
-"""Tests which content of a page the slides show, and how a tall picture is split."""
+"""Tests which content of a page the slides show, and how they shorten it."""
 
 import re
 import sys
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 from docutils import nodes
@@ -10,7 +11,7 @@ from docutils import nodes
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
-from bookext import deck, deck_code, deck_primer, slides  # noqa: E402
+from bookext import deck, deck_answers, deck_primer, deck_text, slides  # noqa: E402
 from bookext.nodes import make, raw  # noqa: E402
 
 
@@ -48,26 +49,61 @@ def test_a_step_prefers_the_excerpt_that_a_break_it_changes():
     folded = raw(f"<details>{excerpt(*'abcdefghijk').astext()}</details>")
     step = section("Step 1", nodes.paragraph("", "why"), folded, long, buggy)
     [_, shown] = deck.slides(page(step))
-    assert shown.shown == [long] and shown.notes == [step[1]]
+    assert text_of(shown.shown) == long.astext() and shown.notes == [step[1]]
     found = deck.slides(page(step, section("Prove it", planted("vote = 1;"))))
     assert kinds(found) == ["first", "code", "break"]
-    assert found[1].shown == [buggy] and found[2].notes[0].astext() == "because"
+    assert text_of(found[1].shown) == buggy.astext() and found[2].notes[0].astext() == "because"
     assert text_of(found[2].title) == "What breaks in vote?" and "vote() {" in text_of(
         found[2].shown
     )
 
 
-def test_long_code_continues_on_further_slides():
-    lines = [f"line{number};" for number in range(60)]
-    [_, *parts] = deck.slides(page(section("Step 1", excerpt(*lines))))
-    shown = [re.findall(r"line\d+;", text_of(part.shown)) for part in parts]
-    assert shown == [lines[:15], lines[15:30], lines[30:45], lines[45:]]
+def prose(source):
+    pieces = enumerate(source.split("``"))
+    parts = (nodes.literal("", text) if at % 2 else nodes.Text(text) for at, text in pieces)
+    return nodes.paragraph(source, "", *parts)
 
 
-def test_a_step_without_code_shows_its_main_sentences():
-    step = section("Step 2: Batch", nodes.paragraph("", "Writes share an fsync.\nIt is slow."))
-    [_, slide] = deck.slides(page(step))
-    assert (slide.kind, text_of(slide.shown)) == ("points", step[1].astext())
+def step_of(*parts):
+    """Returns the slides of a step. A string stands for a paragraph."""
+    body = (prose(part) if isinstance(part, str) else part for part in parts)
+    return deck.slides(page(section("Step 1", *body)))[1:]
+
+
+def lines_on(slide):
+    return re.sub(r"<.*?>", "", text_of(slide.shown)).splitlines()
+
+
+def test_long_code_keeps_the_function_that_the_text_introduces():
+    first, second = ([f"void {name}() {{", *["  work();"] * 12, "}"] for name in ("send", "take"))
+    for name, expected in (("send", first), ("take", second)):
+        [slide] = step_of(f"Call ``{name}``:", excerpt("// Both.", *first, "", *second))
+        assert lines_on(slide) == expected
+
+
+def test_a_long_function_loses_the_block_that_the_text_does_not_mention():
+    vote, log = (["  if (a) {", *[f"    {name}();"] * 10, "  }"] for name in ("vote", "log"))
+    [slide] = step_of(excerpt("void f() {", *vote, *log, "}"), "``vote`` matters.")
+    assert lines_on(slide) == ["void f() {", *vote, "  if (a) {", "    ⋯", "  }", "}"]
+
+
+def test_slides_keep_the_order_of_the_page():
+    before, after = (make("figure", raw("<svg/>"), class_="picture") for _ in range(2))
+    assert kinds(step_of(before, excerpt(*"abc"), after)) == ["picture", "code", "picture"]
+
+
+@pytest.mark.parametrize(
+    "texts, expected",
+    [
+        (["Figure 7 shows six followers.", "Logs differ."], ""),
+        (["Figure 7 shows six followers.", "``a`` searches:"], "a searches:"),
+        (["``a`` does so."], ""),
+        (["We must search.\n``a`` does so."], "We must search.\na does so."),
+        (["``a`` therefore searches."], "a searches."),
+    ],
+)
+def test_a_lead_is_about_the_code_and_can_be_read_alone(texts, expected):
+    assert text_of(step_of(*texts, excerpt(*"abc"))[0].lead) == expected
 
 
 def test_a_step_is_not_introduced_by_a_sentence_about_other_code():
@@ -95,7 +131,7 @@ def test_the_question_is_followed_by_the_key_idea_and_its_picture():
 
 def test_a_long_call_path_continues_at_a_hand_off():
     def leg():
-        return nodes.container("", *(nodes.paragraph("", "call") for _ in range(6)))
+        return nodes.container("", *(nodes.paragraph("", "call") for _ in range(4)))
 
     def hand_off():
         return nodes.paragraph("", "channel", classes=["walk-hand-off"])
@@ -107,10 +143,10 @@ def test_a_long_call_path_continues_at_a_hand_off():
 
 
 def test_a_listing_of_etcd_gets_a_slide_with_its_caption():
-    figure = nodes.raw("", '<figure class="excerpt"><span class="x-line">a</span>', format="html")
+    figure = excerpt("a")
     box = nodes.container("", figure, nodes.paragraph("", "Notice."), classes=["b-etcd"])
     [_, slide] = deck.slides(page(section("How etcd does it", box)))
-    assert (slide.shown, slide.lead) == ([figure], ["Notice."])
+    assert (lines_on(slide), text_of(slide.lead)) == (["a"], "Notice.")
 
 
 def test_answers_go_into_the_speaker_notes():
@@ -120,31 +156,24 @@ def test_answers_go_into_the_speaker_notes():
     assert check.title[0].astext() == "Why?" and not check.shown and check.notes == [answer]
 
 
-@pytest.mark.parametrize("height", [120, 400, 760, 1500])
-def test_the_parts_of_a_picture_cover_it_and_cut_no_row(height):
-    rows = [float(top) for top in range(45, height - 20, 30)]
-    parts = slides.windows(rows, height)
-    assert parts[0][0] < rows[0] and parts[-1][1] == height
-    assert all(end == begin for (_, end), (begin, _) in zip(parts, parts[1:]))
-    assert all(end in rows for _, end in parts[:-1])
-    assert all(0 < end - begin <= slides.WINDOW + 30 for begin, end in parts)
-
-
 def text_of(found):
     return "".join(node.astext() for node in found)
 
 
 @pytest.mark.parametrize("rest", ["\nIt returns 2.", " It returns 2.", ""])
-def test_a_step_has_its_first_sentence_with_its_markup(rest):
+def test_a_lead_is_one_sentence_with_its_markup(rest):
     name, after = nodes.literal("", "a. B"), nodes.Text(f" waits\nfor 0.5 s.{rest}")
     text = nodes.paragraph("", "", nodes.Text("In v3.7, "), name, after)
-    [_, step] = deck.slides(page(section("Step 1", text, excerpt("a", "B", "c"))))
-    assert text_of(step.lead) == "In v3.7, a. B waits\nfor 0.5 s." and step.lead[1] is name
+    [_, step] = deck.slides(page(section("Step 1", excerpt("a", "B", "c"), text)))
+    assert (
+        text_of(step.lead) == "In v3.7, a. B waits\nfor 0.5 s."
+        and step.lead[0][1].tagname == "literal"
+    )
     assert step.notes == [text]
 
 
 def test_a_sentence_that_would_displace_the_code_stays_in_the_notes():
-    text = nodes.paragraph("", "word " * 99)
+    text = nodes.paragraph("", "word " * 99 + ":")
     [_, step] = deck.slides(page(section("Step 1", text, excerpt(*"abc"))))
     assert step.lead == [] and step.notes == [text]
 
@@ -162,99 +191,94 @@ def test_a_picture_has_a_slide_with_its_caption():
     assert first.shown == [drawing] and first.notes == [caption] and second.lead == []
 
 
-def test_a_scene_pauses_before_the_rows_that_answer_its_question():
-    tops = [50.0, 80.0, 80.0, 110.0, 140.0]  # the second and third events share a row
-    assert slides.first_row_after(tops, 3) == 110 and slides.first_row_after(tops, 5) == 0
-    assert [end for _, end in slides.paused(sorted(set(tops)), 170, 110, 300)] == [110, 170]
+def scene(attributes):
+    figure = make(
+        "figure",
+        make("p", make("span"), nodes.Text("Why lines 2 to 4?"), class_="scene-question"),
+        raw(f'<raft-scene until="4" {attributes}></raft-scene>'),
+        make("span", nodes.Text("The vote is lost."), class_="scene-title"),
+        make("details", make("summary"), make("div", prose("A crash.")), class_="answer"),
+        class_="scene",
+        id="scene-1",
+    )
+    figure["scene"], figure["asks_about_all"] = "lost_vote", False
+    return figure
 
 
-def test_a_sentence_that_only_announces_a_list_is_no_lead():
-    texts = [nodes.paragraph("", t) for t in ("A node meets two kinds of failure.", "It stops.")]
-    [_, step] = deck.slides(page(section("Step 1", *texts, excerpt(*"abc"))))
-    assert text_of(step.lead) == "It stops."
+def test_a_cluster_rests_at_its_question_and_then_at_its_end():
+    asked, answered = step_of(scene("cluster"))
+    assert asked.shown[0]["attrs"] == {"class": "s-stage", "data-at": 4, "data-cited": "2 3 4"}
+    assert answered.shown[0]["attrs"] == {"class": "s-stage"}
+    assert "lost" not in text_of(asked.title + asked.lead + asked.shown)
+    assert (text_of(answered.title), text_of(answered.lead)) == ("The vote is lost", "A crash.")
+
+
+def test_a_chart_is_shown_up_to_its_question_and_then_whole():
+    found = step_of(scene('recorded="not a cluster"'))
+    assert [slide.shown[0]["lines"] for slide in found] == [4, None]
 
 
 def test_a_step_shows_the_function_that_its_title_and_opening_name():
     caption = '<figcaption><span class="x-scope">settleTerm</span></figcaption><pre>'
     subject = raw(excerpt(*"abc").astext().replace("<pre>", caption))
-    opening = nodes.paragraph("", "", nodes.literal("", "settleTerm"))
+    opening = prose("``settleTerm``")
     step = section("Step 3: Compare terms", opening, subject, excerpt(*["term"] * 9))
-    assert deck.slides(page(step))[1].shown == [subject]
+    assert text_of(deck.slides(page(step))[1].shown) == subject.astext()
 
 
-def test_each_part_of_a_long_table_has_its_heading_and_legend():
-    legend = nodes.paragraph("", "", nodes.literal("", "width"), nodes.Text(" is a range.\nLook."))
-    table = nodes.literal_block("", "$ run\nwidth terms" + "\n1 2" * 18)
+def test_output_is_shown_only_with_a_sentence_that_explains_it():
+    table = nodes.literal_block("", "$ run\nwidth terms" + "\n1 2" * 5)
     run = nodes.container("", table, classes=["b-run"])
-    [_, *parts] = deck.slides(page(section("Timeouts", nodes.paragraph("", "Hi."), legend, run)))
-    expected = ("width is a range.", "$ run\nwidth terms" + "\n1 2" * 9)
-    assert [(text_of(part.lead), text_of(part.shown)) for part in parts] == [expected] * 2
+    assert text_of(step_of("``width`` is a range.\nLook.", run)[0].lead) == "width is a range."
+    assert step_of("It is fast.", run) == []
 
 
-def test_a_translated_step_keeps_its_slide_and_is_split_into_sentences():
-    text = nodes.paragraph("", "", nodes.Text("先保存。"), nodes.literal("", "send"))
-    step = nodes.section("", nodes.title("Step 1", "第 1 步"), text)
-    assert kinds(deck.slides(page(step))) == ["first", "points"]
-    assert list(map(text_of, deck_code.sentences(text))) == ["先保存。", "send"]
+def test_a_translation_keeps_the_slide_of_the_limits():
+    def limit(text):
+        # A translation has an escaped space before its markup.
+        parts = nodes.Text("\0 "), nodes.strong("", text), nodes.Text("原因。")
+        return nodes.paragraph("**A limit.** Why.", "", *parts)
+
+    title = nodes.title("What it does not guarantee", "不保证什么")
+    [_, slide] = deck.slides(page(nodes.section("", title, limit("会丢。"), limit("会慢。"))))
+    assert (slide.kind, text_of(slide.shown)) == ("limits", "会丢。会慢。")
 
 
-def test_a_primer_shows_its_run_but_no_solution():
-    run = make("figure", raw("<cluster-run>"), class_="scene")
+def test_a_primer_shows_its_run_and_its_points_but_no_prose_or_solution():
+    caption = make("span", nodes.Text("Lost"), class_="scene-title")
+    run = make("figure", raw("<cluster-run></cluster-run>"), caption, class_="scene")
+    listed = nodes.bullet_list("", nodes.list_item("", prose("Save first.")))
+    points = nodes.container("", make("span"), listed, classes=["on-slide"])
     solution = make("details", nodes.literal_block("", "solved", language="cpp"))
-    found = deck_primer.slides(page(nodes.paragraph("", "It fails.\nWatch:"), run, solution))
-    assert [text_of(slide.shown) for slide in found] == ["", "<cluster-run>"]
-    assert text_of(found[1].lead) == "It fails.\nWatch:"
-    assert "play/animation/start.js" in slides.page("", "<cluster-run>", [], "")
+    [_, *found] = deck_primer.slides(page(prose("It fails."), run, points, solution))
+    assert [text_of(slide.shown) for slide in found] == [run[0].astext(), "Save first."]
+    assert text_of(found[1].notes) == "It fails."
+    assert "play/animation/start.js" in slides.page("", "<cluster-run>", "")
 
 
-def primer(*parts):
-    """Returns the slides of a primer's section. A string stands for a paragraph."""
-    body = (nodes.paragraph("", part) if isinstance(part, str) else part for part in parts)
-    return deck_primer.slides(page(nodes.paragraph("", "Opening."), section("Votes", *body)))[1:]
+def test_content_fills_its_slides_evenly():
+    assert deck_text.divided([4, 3, 2, 6], float, 10) == [[4, 3], [2, 6]]
 
 
-def words_on(found):
-    return [re.findall(r"\w+", " ".join(n.astext() for n in s.lead + s.shown)) for s in found]
-
-
-def playing():
-    return make("figure", raw("<run>"), class_="scene")
-
-
-@pytest.mark.parametrize(("before", "after"), [("Watch.", "Boxes."), ("请看。", "方框。")])
-def test_a_run_shares_its_slide_with_the_paragraphs_around_it(before, after):
-    found = primer(before, playing(), after, "More.\n" * 20)
-    assert words_on(found) == [[before[:-1], "run", after[:-1]], ["More"] * 20]
-
-
-@pytest.mark.parametrize("colon", [":", "："])
-def test_a_short_listing_shares_its_slide_with_the_text_around_it(colon):
-    code = nodes.literal_block("", "code", language="cpp")
-    found = primer(playing(), f"Given{colon}", code, "Why.")
-    assert words_on(found) == [["run"], ["Given", "code", "Why"]]
-
-
-def test_measured_results_are_shown_with_the_text_about_them():
-    table = nodes.container("", nodes.literal_block("", "33", language="text"), classes=["b-run"])
-    found = primer("Counts:", raw("<details>"), table, raw("</details>"), "Slow.")
-    assert words_on(found) == [["Counts", "33", "Slow"]]
-
-
-def test_the_text_of_a_section_fills_its_slides_evenly():
-    found = primer(*("Line.\n" * count for count in (4, 3, 2, 6)))
-    assert list(map(len, words_on(found))) == [7, 8]
-
-
-def test_forty_chinese_characters_take_two_lines():
-    assert [deck_primer.lines([nodes.paragraph("", t)]) for t in ("ab" * 40, "字" * 40)] == [1, 2]
+@pytest.mark.parametrize(
+    "file, line, expected",
+    [
+        ("a.cpp", "int middle() {", ["fill"]),
+        ("b.cpp", "int middle() {", []),
+        ("a.cpp", "  use(middle());", []),
+        ("a.cpp", "  if (a &lt; b) save();", ["hunt"]),
+    ],
+)
+def test_code_answers_an_exercise_only_if_it_shows_the_exercise_s_lines(file, line, expected):
+    history = Mock()
+    history.text.return_value = "int middle() {\n}\nvoid f() {\n  use(middle());\n}"
+    history.index().matches.return_value = [Mock(file="code/a.cpp", line=1, last_line=2)]
+    fill = Mock(kind="fill", holes=[Mock(symbol="raft::middle")], bugs=[])
+    hunt = Mock(kind="hunt", holes=[], bugs=[Mock(file="code/a.cpp", find="if (a < b)")])
+    html = f'<span class="x-file">{file}</span>{excerpt(line, "}").astext()}'
+    assert [one.kind for one in deck_answers.answered(html, [fill, hunt], history)] == expected
 
 
 def test_links_lead_from_the_deck_to_the_pages():
     moved = slides.relocated('<a href="#a"><a href="../glossary.html#b">', "docs/evening/store")
     assert moved == '<a href="../docs/evening/store.html#a"><a href="../docs/glossary.html#b">'
-
-
-def test_code_is_divided_at_a_blank_line_and_loses_its_folded_comments():
-    html = excerpt("// old", *"a" * 5, "", *"b" * 16).astext().replace("x-add", "x-comment", 1)
-    parts = [re.sub(r"<.*?>|\n", "", part.astext()) for part in deck_code.in_parts(raw(html))]
-    assert parts == ["a" * 5, "b" * 16]

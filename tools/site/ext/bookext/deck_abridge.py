@@ -1,0 +1,125 @@
+"""Shortens an excerpt until it fits on a slide, and keeps the lines that the text talks about.
+
+The code is formatted, so indentation is enough to find its definitions, blocks and statements.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator, Mapping
+from dataclasses import dataclass
+from html import unescape
+from itertools import pairwise
+
+LINE = re.compile(r'<(?:span|ins|del) class="x-line(?![^"]*x-comment)')
+FOLDED_COMMENT = re.compile(r'<(span|ins|del) class="x-line[^"]*x-comment[^\n]*\n</\1>')
+PREAMBLE = re.compile(r"//|#include|#pragma|using namespace|namespace\b|\}  // namespace")
+COMFORTABLE_LINES = 16  # beyond this length, comments and other definitions are omitted
+MAX_LINES = 20  # beyond this length, statements are omitted too
+GAP = "⋯"
+
+
+def code_of(html: str) -> str:
+    return unescape(re.sub(r"<[^>]*>", "", html))
+
+
+@dataclass
+class Row:
+    html: str
+
+    def __post_init__(self) -> None:
+        self.text = code_of(self.html).rstrip().expandtabs(2)
+        self.code = re.sub(r"(?:^|\s)//.*", "", self.text).strip()
+        self.indent = len(self.text) - len(self.text.lstrip())
+
+
+def split(excerpt: str) -> tuple[str, list[Row], str]:
+    """Returns the HTML before an excerpt's lines, the unfolded lines, and the HTML after them."""
+    html = FOLDED_COMMENT.sub("", excerpt)
+    bounds = [*(found.start() for found in LINE.finditer(html)), html.rindex("</code></pre>")]
+    return html[: bounds[0]], [Row(html[a:b]) for a, b in pairwise(bounds)], html[bounds[-1] :]
+
+
+def statements(rows: list[Row], indent: int) -> Iterator[slice]:
+    """Yields the statements or definitions that start at this indent, with their inner lines."""
+    start = None
+    for at, row in enumerate([*rows, Row("end")]):
+        continues = row.indent > indent or row.code[:1] in ("", GAP)
+        if row.indent == indent and at:
+            continues |= row.code.startswith(("}", ")", "else", "case ", "default:"))
+            continues |= rows[at - 1].code.startswith("template")
+        if not continues:
+            if start is not None:
+                yield slice(start, at)
+            start = at if row.indent == indent else None
+
+
+def without_comments(rows: list[Row]) -> list[Row]:
+    return [row for row in rows if row.code]
+
+
+def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
+    """`weights` says how much each identifier matters to the text around the excerpt."""
+
+    def weight(some: list[Row]) -> float:
+        names = {name for row in some for name in re.findall(r"\w+", row.code)}
+        return sum(weights.get(name, 0) for name in names)
+
+    if len(rows) <= COMFORTABLE_LINES:
+        return rows
+    rows = [row for row in rows if not PREAMBLE.match(row.text)]
+    definitions = [rows[span] for span in statements(rows, 0)]
+    if definitions and without_comments(rows)[0] is definitions[0][0]:
+        while len(definitions) > 1 and sum(map(len, definitions)) > MAX_LINES:
+            definitions.remove(
+                min(definitions, key=lambda d: (weight(_head(d)), weight(d), len(d)))
+            )
+        rows = [row for definition in definitions for row in definition]
+    while not rows[-1].text:
+        rows.pop()
+    private = [at for at, row in enumerate(rows) if row.text == " private:"]
+    if private and len(without_comments(rows)) > MAX_LINES:
+        rows = _omitted(rows, slice(private[-1] + 1, len(rows) - 1))
+    if len(rows) > COMFORTABLE_LINES + 2:
+        rows = [row for row in rows if row.text]
+    if len(rows) > COMFORTABLE_LINES + 2:
+        rows = without_comments(rows)
+    while len(rows) > MAX_LINES and (span := _least_missed(rows, weight)):
+        rows = _omitted(rows, span)
+    return rows
+
+
+def _head(definition: list[Row]) -> list[Row]:
+    """Returns the name of a definition, without its result and parameters."""
+    first = next(row.code for row in definition if not row.code.startswith("template"))
+    return [Row(name) for name in re.findall(r"(\w+)(?:\(| [{:=]| final)", first)[:1]]
+
+
+def _least_missed(rows: list[Row], weight: Callable[[list[Row]], float]) -> slice | None:
+    """Returns the inside of a block, or some consecutive statements, that the text needs least."""
+    excess = len(rows) - MAX_LINES
+    choices = []
+    for indent in sorted({row.indent for row in rows} - {0, 1}):
+        spans = [s for s in statements(rows, indent) if _starts_statement(rows, s.start)]
+        for at, first in enumerate(spans):
+            stop = first.start
+            for span in spans[at:]:
+                if span.start != stop:
+                    break
+                stop = span.stop
+                if saved := stop - first.start - 1:
+                    is_block = all(
+                        r.indent < indent for r in rows[first.start - 1 :: saved + 2][:2]
+                    )
+                    loss = (weight(rows[first.start : stop]) + saved + 1) / min(saved, excess)
+                    choices.append((loss * (1 if is_block else 3), first.start, stop))
+    return slice(*min(choices)[1:]) if choices else None
+
+
+def _starts_statement(rows: list[Row], at: int) -> bool:
+    return at > 0 and rows[at - 1].code.endswith((";", "{", "}", ":"))
+
+
+def _omitted(rows: list[Row], span: slice) -> list[Row]:
+    gap = Row(f'<span class="x-line x-gap">{" " * rows[span.start].indent}{GAP}\n</span>')
+    return [*rows[: span.start], gap, *rows[span.stop :]]

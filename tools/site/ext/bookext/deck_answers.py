@@ -1,0 +1,41 @@
+"""Finds the exercises whose answer is in the code on a slide."""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Iterable, Iterator
+
+from book.exercises.model import Exercise
+from bookext.deck_abridge import code_of
+from weave.trees.history import History
+
+FILE = re.compile(r'class="x-file">(?:<a [^>]*>)?([^<]+)')
+
+
+def answered(html: str, exercises: Iterable[Exercise], history: History) -> Iterator[Exercise]:
+    """Yields each Fill whose function the excerpt shows, and each Hunt whose repair it shows.
+
+    Lines are compared as text, because the slide may show another stage than the exercise has.
+    """
+    files = {f"code/{name}" for name in FILE.findall(html)}
+    text = code_of(html.replace("<pre", "\n<pre").replace("</code>", " "))
+    shown = {line.strip() for line in text.splitlines()}
+    for exercise in exercises:
+        fixes = [bug.find.strip() for bug in exercise.bugs if bug.file in files]
+        holes = [hole.symbol for hole in exercise.holes if exercise.kind == "fill"]
+        named = [name for name in holes if re.search(rf"\b{name.rpartition('::')[2]}\b", text)]
+        bodies = (_body(name, exercise.stage, files, history) for name in named)
+        if any(fix in text for fix in fixes) or any(body & shown for body in bodies):
+            yield exercise
+
+
+def _body(function: str, stage_name: str, files: set[str], history: History) -> set[str]:
+    """Returns the lines of a function that occur nowhere else in its file."""
+    stage = history.story.stage(stage_name)
+    found: set[str] = set()
+    for symbol in history.index(stage).matches(function):
+        if symbol.defined and symbol.file in files:
+            lines = [line.strip() for line in history.text(stage, symbol.file).splitlines()]
+            first, last = symbol.line - 1, symbol.last_line
+            found |= set(lines[first:last]) - {*lines[:first], *lines[last:]}
+    return found

@@ -1,0 +1,71 @@
+"""Puts a run on a slide: as a cluster that plays, or as a message chart from its first line."""
+
+from __future__ import annotations
+
+import json
+import re
+import subprocess
+from collections.abc import Iterable
+from pathlib import Path
+
+from docutils import nodes
+from sphinx.application import Sphinx
+from sphinx.errors import ExtensionError
+
+from book.common.paths import TRACES
+from bookext import play
+from bookext.nodes import make, raw
+
+PLAYER = re.compile(r"<(raft-scene|cluster-run)\b.*</\1>", re.DOTALL)
+UNTIL = re.compile(r'<raft-scene [^>]*?\buntil="(\d+)"')
+CLUSTER = re.compile(r'<raft-scene (?:[^">]|"[^"]*")*? cluster\b')
+
+
+class chart(nodes.Element):
+    """The first `lines` lines of the chart of `scene`, or all of them if `lines` is None."""
+
+
+def stage(
+    figure: nodes.Element, at: int | None = None, acts: bool = False, cited: Iterable[int] = ()
+) -> nodes.Element:
+    """Returns the player of a scene or of a recorded run; static/slides/stage.js starts it.
+
+    The player rests after `at` lines or steps, or else at the end. With `acts`, the nodes have
+    their buttons from the start. The list below the cluster includes the `cited` lines.
+    """
+    player = next(PLAYER.finditer(figure.astext()))[0]
+    return make(
+        "div",
+        make("article", make("figure", raw(player))),
+        class_="s-stage",
+        data_at=at,
+        data_acts="" if acts else None,
+        data_cited=" ".join(map(str, cited)) or None,
+    )
+
+
+def pause_of(figure: nodes.Element) -> int | None:
+    """Returns how many lines the page shows with the scene's question, or None for all lines."""
+    found = UNTIL.search(figure.astext())
+    return int(found[1]) if found else None
+
+
+def view(figure: nodes.Element, at: int | None, cited: Iterable[int] = ()) -> nodes.Element:
+    """Returns a scene after `at` lines. Only a chart shows threads, or a whole run at once."""
+    if CLUSTER.search(figure.astext()) and not figure["asks_about_all"]:
+        return stage(figure, at, cited=cited)
+    return chart(scene=figure["scene"], lines=at)
+
+
+def draw(app: Sphinx, node: chart, ident: str) -> str:
+    trace = Path(app.srcdir, TRACES, f"{node['scene']}.json")
+    request = {"text": trace.read_text(encoding="utf-8"), "lines": node["lines"], "ident": ident}
+    drawn = subprocess.run(
+        ["node", Path(app.srcdir, *play.SCRIPTS, "slide_chart.mjs")],
+        input=json.dumps(request | {"words": app.config.book_words}),
+        capture_output=True,
+        encoding="utf-8",
+    )
+    if drawn.returncode:
+        raise ExtensionError(f"{trace.name} cannot be drawn on a slide — {drawn.stderr[-400:]}")
+    return f'<div class="picture-view">{drawn.stdout}</div>'
