@@ -1,32 +1,88 @@
-"""The source pane's notes: for each declaration of etcd, its section and its C++ counterpart."""
+"""The source pane's notes: the section that explains some lines of etcd, and their C++ counterpart.
+
+A table names the sections, because the section that links a function most often is frequently one
+that only passes through the function.
+"""
 
 from __future__ import annotations
 
-from collections import Counter, defaultdict
+import re
+import tomllib
+from collections import defaultdict
+from dataclasses import dataclass, replace
 from functools import cached_property
+from itertools import pairwise
+from pathlib import Path
 from typing import Any
 
 from docutils import nodes
 from sphinx.application import Sphinx
 
 from bookext import etcd_mentions
-from bookext.etcd_mentions import Location, Name
 from weave.cpp.symbols import Symbol
+from weave.errors import WeaveError
 from weave.etcd import files, links
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
-LONG_FUNCTION_LINES = 80
+TABLE = "chapters/etcd-notes.toml"
+KEY = re.compile(r"(?P<name>[\w.]+)(?: (?P<first>\d+)-(?P<last>\d+) (?P<branch>.+))?")
 
 
-def collect_links(app: Sphinx, doctree: nodes.document) -> None:
-    """Records each link and listing of a page with its innermost section."""
-    page, found = app.env.docname, []
-    for node in doctree.findall(lambda node: isinstance(node, nodes.reference | nodes.container)):
-        link = node["listing"].link if "listing" in node else links.from_url(node.get("refuri", ""))
-        if link:
-            found.append((link, etcd_mentions.location_of(page, node)))
-    app.env.metadata[page]["etcd_links"] = found
+@dataclass(frozen=True)
+class Part:
+    """A declaration of etcd, or one of its branches."""
+
+    lines: files.Declaration
+    branch: str = ""
+    section: str = ""  # CHAPTER#ANCHOR
+    ours: str = ""  # the qualified name of our function, if it is not named like etcd's
+
+
+def table(root: Path) -> dict[str, dict[str, str]]:
+    """Returns the table's rows for each file of etcd."""
+    return tomllib.loads((root / TABLE).read_text(encoding="utf-8"))
+
+
+def _error(problem: str) -> WeaveError:
+    return WeaveError(TABLE, None, problem, "correct or delete the row")
+
+
+def parts(file: files.File, rows: dict[str, str]) -> list[Part]:
+    """Returns the parts that the rows name, and all other declarations, in the file's order."""
+    declared = {one.name: one for one in file.declarations()}
+    found = []
+    for key, value in rows.items():
+        match = KEY.fullmatch(key)
+        if not match or match["name"] not in declared:
+            raise _error(f"`{key}` is not NAME or NAME FIRST-LAST LABEL for a name in {file.path}")
+        whole = declared[match["name"]]
+        first, last = int(match["first"] or whole.first), int(match["last"] or whole.last)
+        if not whole.first <= first <= last <= whole.last:
+            raise _error(f"`{key}` is not within lines {whole.first}-{whole.last} of {file.path}")
+        section, _space, ours = value.partition(" ")
+        lines = replace(whole, first=first, last=last)
+        found.append(Part(lines, match["branch"] or "", section, ours))
+    named = {part.lines.name for part in found}
+    found += [Part(one) for one in declared.values() if one.name not in named]
+    found.sort(key=lambda part: part.lines.first)
+    for above, below in pairwise(found):
+        if below.lines.first <= above.lines.last:
+            raise _error(f"two notes cover line {below.lines.first} of {file.path}")
+    return found
+
+
+def collect(app: Sphinx, doctree: nodes.document) -> None:
+    """Records a page's headings, and the files of etcd that it links or lists."""
+    found = (
+        node["listing"].link if "listing" in node else links.from_url(node.get("refuri", ""))
+        for node in doctree.findall(lambda one: isinstance(one, nodes.reference | nodes.container))
+    )
+    sections = doctree.findall(nodes.section)
+    app.env.metadata[app.env.docname].update(
+        etcd_paths={link.path for link in found if link},
+        headings={anchor: one[0].astext() for one in sections for anchor in one["ids"]},
+    )
 
 
 def counterpart(path: str, name: str, candidates: list[Symbol]) -> Symbol | None:
@@ -53,11 +109,7 @@ class Notes:
 
     def __init__(self, app: Sphinx) -> None:
         self._builder, self._stage = app.builder, base.history().story.last
-        self._entries, self._titles = etcd_mentions.entries(app.env), app.env.titles
-        self._links: defaultdict[str, list[tuple[int, Location]]] = defaultdict(list)
-        for page in sorted(app.env.metadata):
-            for link, location in app.env.metadata[page].get("etcd_links", ()):
-                self._links[link.path].append((link.first, location))
+        self._env, self._table = app.env, table(Path(app.srcdir))
 
     @cached_property
     def _symbols(self) -> defaultdict[tuple[str, bool], list[Symbol]]:
@@ -72,42 +124,43 @@ class Notes:
 
     def paths(self) -> list[str]:
         """Returns the files to which a page or the index of etcd links."""
-        indexed = (name.path for name in self._entries if name.kind == "function")
-        return sorted({*self._links, *indexed})
+        linked = (path for one in self._env.metadata.values() for path in one.get("etcd_paths", ()))
+        indexed = (one.path for one in etcd_mentions.entries(self._env) if one.kind == "function")
+        return sorted({*linked, *indexed})
 
     def of(self, file: files.File) -> list[dict[str, Any]]:
-        """Returns a note for each declaration that has a section or a counterpart."""
+        """Returns a note for each part that has a section or a counterpart."""
         notes = []
-        for one in file.declarations():
-            found = {"section": self._section(file.path, one), "ours": self._ours(file.path, one)}
+        for part in parts(file, self._table.get(file.path, {})):
+            found = {"section": self._section(part), "ours": self._ours(file.path, part)}
             if any(found.values()):
-                notes.append({"name": one.name, "first": one.first, "last": one.last, **found})
+                lines = part.lines
+                name = " · ".join(filter(None, (lines.name, part.branch)))
+                notes.append({"name": name, "first": lines.first, "last": lines.last, **found})
         return notes
 
-    def _section(self, path: str, declaration: files.Declaration) -> dict[str, str] | None:
-        """Follows the index of etcd. For a name that the index lacks, counts the links instead."""
-        lines = range(declaration.first, declaration.last + 1)
-        linking = Counter(location for line, location in self._links[path] if line in lines)
-        ranked = self._entries.get(Name("function", declaration.name, path), [])
-        if len(lines) > LONG_FUNCTION_LINES:
-            # Many chapters name a long function. The best one links most of its branches.
-            linked = {(at.page, line) for line, at in self._links[path] if line in lines}
-            branches = Counter(page for page, _line in linked)
-            ranked = sorted(ranked, key=lambda location: -branches[location.page])
-        for location in (*ranked, *dict(linking.most_common())):
-            if chapter := base.chapter_of(location.page):
-                number = _("chapter {number}", number=chapter.number)
-                url = f"{self._builder.get_target_uri(location.page)}#{location.anchor}"
-                # Every chapter has this heading, so the chapter's title says more.
-                is_generic = location.anchor == "how-etcd-does-it"
-                heading = self._titles[location.page].astext() if is_generic else location.heading
-                return {"url": url, "text": f"{number} · {heading}"}
-        return None
+    def _section(self, part: Part) -> dict[str, str] | None:
+        if not part.section:
+            return None
+        page, _hash, anchor = f"chapters/{part.section}".partition("#")
+        chapter = base.chapter_of(page)
+        heading = self._env.metadata.get(page, {}).get("headings", {}).get(anchor)
+        if not chapter or not heading:
+            raise _error(f"the book has no section {part.section}")
+        if anchor == "how-etcd-does-it":  # every chapter has this heading, so its title says more
+            heading = self._env.titles[page].astext()
+        number = _("chapter {number}", number=chapter.number)
+        url = f"{self._builder.get_target_uri(page)}#{anchor}"
+        return {"url": url, "text": f"{number} · {heading}"}
 
-    def _ours(self, path: str, declaration: files.Declaration) -> dict[str, str] | None:
-        key = declaration.name.rpartition(".")[2].lower(), declaration.is_type
-        symbol = counterpart(path, declaration.name, self._symbols[key])
-        if not symbol:
+    def _ours(self, path: str, part: Part) -> dict[str, str] | None:
+        last_name = re.split("[.:]", part.ours or part.lines.name)[-1]
+        candidates = self._symbols[last_name.lower(), part.lines.is_type]
+        if part.ours:
+            symbol = next((one for one in candidates if one.qualified == part.ours), None)
+            if not symbol:
+                raise _error(f"our code does not define {part.ours}")
+        elif not (symbol := counterpart(path, part.lines.name, candidates)):
             return None
         url = base.stage_uri(self._builder, "index", self._stage, symbol.file, symbol.line)
         return {"url": url, "text": symbol.qualified}

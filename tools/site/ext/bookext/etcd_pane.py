@@ -30,7 +30,9 @@ def _find_source(app: Sphinx, _: object) -> None:
 
 def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctree: Any) -> None:
     body = context.get("body", "")
-    if not app.config.weave_etcd_source or not any(url in body for url in PREFIXES.values()):
+    # A note's link to our C++ keeps the pane open, so the pages of our source also need it.
+    is_needed = page.startswith("source/") or any(url in body for url in PREFIXES.values())
+    if not app.config.weave_etcd_source or not is_needed:
         return
     pane.add_to_page(app, context)
     scripts: dict[str, dict[str, str]] = {
@@ -65,15 +67,15 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
     if not repositories:
         return
     notes = etcd_notes.Notes(app)
-    shown = []
+    shown, annotated = [], {}
     for path in notes.paths():
         try:
             shown.append(files.read(repositories, path))
+            if not entry_pages.active():  # the notes need all chapters, and the last stage
+                annotated[path] = notes.of(shown[-1])
         except WeaveError as error:
             base.logger.warning("%s", error, type="weave")
-    # The notes need all chapters, and the symbols of the last stage.
-    annotated = [] if entry_pages.active() else shown
-    data = json.dumps({file.path: notes.of(file) for file in annotated}, ensure_ascii=False)
+    data = json.dumps(annotated, ensure_ascii=False)
     write_if_changed(out / "_static" / NOTES, f"globalThis.BOOK_ETCD_NOTES = {data};\n")
     if "bookext.edition" not in app.extensions:  # an edition uses the English site's files
         # The byte order mark tells a browser the encoding of a text file.
@@ -86,6 +88,6 @@ def setup(app: Sphinx) -> None:
     app.connect("config-inited", _find_source)
     if entry_pages.active():  # this build starts together with the download
         app.connect("env-updated", _find_source)
-    app.connect("doctree-read", etcd_notes.collect_links, priority=900)
+    app.connect("doctree-read", etcd_notes.collect, priority=900)
     app.connect("html-page-context", _add_scripts)
     app.connect("build-finished", _write)

@@ -5,6 +5,8 @@
 
   const BLOCK_LINES = 30;
   const MIN_LINE_PX = 16;
+  const COMMENT = /^<span class="c1">\x2f\x2f/;
+  const ALIGNED = /\t| {6}|[^ \x2f] {2}|\|/; // a comment that is part of a table or a diagram
 
   const { make } = globalThis.BOOK_PANE;
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
@@ -25,22 +27,23 @@
   /** Returns a line whose wrapped parts keep its indentation. The build has escaped `html`. */
   function row(html, index) {
     const [tabs] = /^\t*/.exec(html);
-    const attributes = `class="etcd-line" data-n="${index + 1}" style="--tabs:${tabs.length}"`;
-    return `<div ${attributes}>${tabs && `<i>${tabs}</i>`}${html.slice(tabs.length)}\n</div>`;
+    const text = html.slice(tabs.length);
+    const classes = COMMENT.test(text) && !ALIGNED.test(text) ? "etcd-line is-prose" : "etcd-line";
+    const attributes = `class="${classes}" data-n="${index + 1}" style="--tabs:${tabs.length}"`;
+    return `<div ${attributes}>${tabs && `<i>${tabs}</i>`}${text}\n</div>`;
   }
 
-  /** Returns the links from a declaration to the book. The section opens beside the file. */
+  /** Returns the links from some lines to the book. Each target opens beside the file. */
   function note(path, { name, first, section, ours }) {
-    const links = [];
-    if (section) {
-      const href = Object.assign(new URL(section.url, edition), {
-        search: `etcd=${path}:${first}`,
-      });
-      links.push(make("a", { href, title: section.text }, section.text));
-    }
-    if (ours)
-      links.push(make("a", { href: new URL(ours.url, site), title: ours.text }, _("Our C++")));
-    return make("p", { className: "etcd-note" }, make("b", {}, name), ...links);
+    const link = ({ url, text }, root, label) =>
+      make("a", { href: new URL(url, root), search: `etcd=${path}:${first}`, title: text }, label);
+    return make(
+      "p",
+      { className: "etcd-note" },
+      make("b", { title: name }, name),
+      section ? link(section, edition, section.text) : "",
+      ours ? link(ours, site, _("Our C++")) : "",
+    );
   }
 
   /** Wraps the rows in blocks, which the browser lays out only when they come near the window. */
@@ -64,7 +67,22 @@
     #rows = [];
     #wanted = null; // the latest request, which overrides one that is still loading
 
-    /** Shows {path, first, last, url}. `first` is 0 for a whole file. */
+    /** The number of the first line in view, or 0 if no file is shown. */
+    get top() {
+      const edge = this.code.getBoundingClientRect().top + this.#noteHeight + MIN_LINE_PX / 2;
+      const isBelow = (element) => element.getBoundingClientRect().bottom > edge;
+      const block = [...this.code.querySelectorAll(".etcd-block")].find(isBelow);
+      return Number([...(block?.children ?? [])].find(isBelow)?.dataset.n ?? 0);
+    }
+
+    get #noteHeight() {
+      return this.code.querySelector(".etcd-note")?.offsetHeight ?? 0;
+    }
+
+    /**
+     * Shows {path, first, last, url, top}. `first` is 0 for a whole file. If `top` is a line's
+     * number, the view starts at that line instead of at the marked range.
+     */
     async show(place) {
       this.#wanted = place;
       this.title.textContent = this.code.ariaLabel = place.path;
@@ -110,23 +128,26 @@
       );
     }
 
-    #mark({ first, last }) {
+    #mark({ first, last, top }) {
       for (const old of this.code.querySelectorAll(".is-marked")) old.classList.remove("is-marked");
       const rows = first ? this.#rows.slice(first - 1, last) : [];
       for (const marked of rows) marked.classList.add("is-marked");
-      if (!rows.length) {
-        this.code.scrollTop = 0;
-        return;
-      }
-      // The blocks above the range need their true heights now, or the range would move later.
-      const nearby = Math.ceil((2 * innerHeight) / MIN_LINE_PX);
-      for (const line of this.#rows.slice(Math.max(0, first - nearby), last))
+      if (this.#rows[top - 1]) this.#scrollTo([this.#rows[top - 1]], 0);
+      else if (rows.length) this.#scrollTo(rows, 1 / 4);
+      else this.code.scrollTop = 0;
+    }
+
+    /** Leaves a share of the free space above the rows, and at least the height of a note. */
+    #scrollTo(rows, share) {
+      // The nearby blocks need their true heights now, or the rows would move later.
+      const nearby = Math.ceil(innerHeight / MIN_LINE_PX);
+      const at = this.#rows.indexOf(rows[0]);
+      const end = at + Math.max(rows.length, nearby);
+      for (const line of this.#rows.slice(Math.max(0, at - 2 * nearby), end))
         line.parentElement.style.contentVisibility = "visible";
       const { top } = rows[0].getBoundingClientRect();
-      // A quarter of the free space goes above the range, and at least the height of the note.
       const height = rows.at(-1).getBoundingClientRect().bottom - top;
-      const covered = this.code.querySelector(".etcd-note")?.offsetHeight ?? 0;
-      const above = Math.max(covered, (this.code.clientHeight - height) / 4);
+      const above = Math.max(this.#noteHeight, (this.code.clientHeight - height) * share);
       this.code.scrollTop += top - this.code.getBoundingClientRect().top - above;
     }
   };

@@ -1,5 +1,6 @@
 // Opens links to etcd in the pane, and turns each call path into a tour. The page's address says
 // what the pane shows: `#walk-1-step-3` for a step, or `?etcd=raft.go:10-20` for any other lines.
+// The first line in view is `top`, in the history entry's state or else in the address.
 (() => {
   "use strict";
 
@@ -127,9 +128,23 @@
 
   function showAddressed() {
     const { place, link } = addressed();
-    if (place) show(place, link);
+    const top = history.state?.top ?? (!link && new URLSearchParams(location.search).get("top"));
+    if (place) show({ ...place, top: Number(top) }, link);
     else if (pane.isShowing(view)) pane.close();
   }
+
+  /** Records the first line in view for Back, and in the address of a note's link that is used. */
+  function keepLine({ target }) {
+    const { top } = file;
+    if (!top) return;
+    if (top !== history.state?.top) history.replaceState({ top }, "");
+    const link = target.closest(".etcd-note a");
+    if (link) link.search = `${link.search.split("&")[0]}&top=${top}`;
+  }
+
+  for (const type of ["click", "auxclick", "contextmenu"])
+    document.addEventListener(type, keepLine, { capture: true });
+  file.code.addEventListener("scrollend", keepLine);
 
   const hasModifier = (event) => event.ctrlKey || event.metaKey || event.shiftKey || event.altKey;
   document.addEventListener("click", (event) => {
