@@ -2,7 +2,7 @@
 //   BOOK_CHROMIUM=… [BOOK_FIREFOX=…] node etcd_source.mjs SITE [WORD…]
 // test_etcd_pane.py runs it on a small book. On build/site, it plays every tour of the real book.
 import { deepEqual, equal, match, ok } from "node:assert/strict";
-import { readdirSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { pathToFileURL } from "node:url";
 import { axe } from "./axe.mjs";
 import { drive } from "./driver.mjs";
@@ -144,8 +144,44 @@ await visit("Ctrl-click is left to the browser", 1366, async (page) => {
 await visit("a note opens its section with the file beside it", 1366, async (page) => {
   await page.goto(`${DOOR}?etcd=node.go`);
   await page.click(".etcd-note:has(b:text-is('node.stepWithWaitOption')) a");
-  await page.waitForURL(/front-door.html\?etcd=node.go:\d+#/);
+  await page.waitForURL(/front-door.html\?etcd=node.go:\d+&top=\d+#/);
   match(await page.innerText(MARKED), /^func .*stepWithWaitOption/);
+});
+
+// The small book has no pages of our source.
+for (const target of ["chapters", "source"].filter((folder) => existsSync(`${site}/${folder}`)))
+  await visit(`a note's link to ${target}, and Back, keep the line`, 1440, async (page) => {
+    await page.goto(`${DOOR}?etcd=node.go`);
+    const selector = '.etcd-line[data-n="425"]';
+    const line = page.locator(selector);
+    await line.evaluate((element) => element.scrollIntoView({ block: "center" }));
+    const link = page.locator(`.etcd-code > :has(${selector}) a[href*='/${target}/']`);
+    await link.hover();
+    const before = await line.boundingBox();
+    for (const leave of [() => link.click(), () => page.goBack()]) {
+      await Promise.all([page.waitForEvent("load"), leave()]);
+      const { y } = await line.boundingBox();
+      ok(Math.abs(y - before.y) < 2 * before.height, `the line moved from ${before.y} to ${y}`);
+    }
+  });
+
+await visit("few lines of comments wrap", 1366, async (page) => {
+  await page.goto(`${DOOR}?etcd=node.go:1-600`);
+  await page.waitForSelector(MARKED);
+  await page.evaluate(() => document.fonts.ready);
+  const comments = page.locator(MARKED, { hasText: /^\s*\x2f\x2f/ });
+  const heights = await comments.evaluateAll((lines) => lines.map((line) => line.offsetHeight));
+  const { height } = await page.locator(MARKED, { hasText: "package raft" }).boundingBox();
+  const wrapped = heights.filter((each) => each > 1.5 * height);
+  ok(wrapped.length < heights.length / 4, `${wrapped.length} of ${heights.length} lines wrap`);
+});
+
+await visit("on a phone, listings wrap and a selected row repeats its lines", 390, async (page) => {
+  await page.goto(DOOR);
+  const isWide = (listings) => listings.some((pre) => pre.scrollWidth > pre.clientWidth);
+  equal(await page.locator(".excerpt pre").evaluateAll(isWide), false);
+  await page.locator(".b-compare input").nth(1).check();
+  match(await page.innerText("tr:has(:checked) pre:visible"), /if wait/);
 });
 
 await visit("a wrong address shows a link to GitHub, or nothing", 1366, async (page) => {

@@ -64,13 +64,15 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
 
 
 def _compare(box: nodes.Element) -> None:
-    """Groups our excerpt, etcd's listing and the table of their branches, if such a table follows.
+    """If a table of branches follows etcd's listing, groups both with our preceding excerpt.
 
-    The three stay children of their section, because the slides look for them there.
+    Our excerpt moves to the end. The three stay children of their section, because the slides look
+    for them there.
     """
     after = box.next_node(descend=False, siblings=True)  # the theme wraps a table in a container
     if after and any("b-branches" in table["classes"] for table in after.findall(nodes.table)):
         at = box.parent.index(box)
+        box.parent.insert(at + 1, box.parent.pop(at - 1))
         box.parent.insert(at + 2, base.raw("</div>"))
         box.parent.insert(at - 1, base.raw('<div class="b-compare">'))
 

@@ -344,7 +344,10 @@ class RunDirective(base.WeaveDirective):
         text = "\n".join([f"$ {self.arguments[0]}", *output])
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
         block["linenos"] = False
-        return [nodes.container("", block, classes=["b-run"])]
+        box = nodes.container("", block, classes=["b-run"])
+        if self.content and not output:
+            box += nodes.paragraph("", _("Expected result: all tests pass."), classes=["b-where"])
+        return [box]
 
 
 class BreakItDirective(base.WeaveDirective):
@@ -432,6 +435,7 @@ class MeasuredDirective(base.WeaveDirective):
     """Numbers that a machine measured, and which machine; not compared."""
 
     required_arguments = 1
+    option_spec = {"without": directives.unchanged_required}
 
     def make(self) -> list[nodes.Node]:
         folder = base.history().root / "chapters/measured"
@@ -447,6 +451,8 @@ class MeasuredDirective(base.WeaveDirective):
                 f"{file} does not exist",
                 did_you_mean(self.arguments[0], known, "write it with `./book bench --save`"),
             ) from None
+        if unwanted := self.options.get("without"):
+            text = "\n".join(line for line in text.split("\n") if unwanted not in line)
         block = nodes.literal_block(text, text, language="text", classes=["b-measured"])
         output = nodes.container("", block, classes=["b-run"])
         view = measured_html.view(text)

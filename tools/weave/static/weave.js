@@ -99,11 +99,19 @@
     figure.querySelector("figcaption").append(button);
   }
 
+  // On a phone, lines wrap, and the wrapped part must be indented further than the line's start.
+  function noteIndentation(figure) {
+    for (const line of figure.querySelectorAll(".x-line"))
+      line.style.setProperty("--indent", line.textContent.search(/[^ ]/));
+  }
+
   function start() {
+    const isPhone = matchMedia("(max-width: 46em)").matches;
     for (const figure of document.querySelectorAll("figure.excerpt")) {
       wireTabs(figure);
       wireComments(figure);
       wireCopy(figure);
+      if (isPhone) noteIndentation(figure);
     }
   }
 

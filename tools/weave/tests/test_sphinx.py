@@ -136,6 +136,15 @@ def test_bookkeeping_is_folded_or_omitted(tree):
         assert folded in html and folded not in visible
     assert "b/quiet_test" in visible and "71 tests" not in html
     assert "9 orders" in visible and "72 tests" in visible
+    assert visible.count("all tests pass") == 1
+
+
+def test_a_measured_table_omits_the_unwanted_rows(tree):
+    tree.write("chapters/measured/streams.txt", "watchers  4711\nleases  4712\n")
+    tree.write("chapters/first.rst", PAGE + "\n.. measured:: streams\n   :without: watchers\n")
+    assert build(tree, "html", *STRICT).stderr == ""
+    html = tree.read("out/chapters/first.html")
+    assert "4712" in html and "4711" not in html
 
 
 def test_students_do_not_see_what_they_are_to_write(tree):

@@ -22,6 +22,7 @@ from weave.pages import exercise_files, words
 from weave.pages.words import N_, _
 from weave.trees import emit
 
+MAX_OPEN_PROGRAM_LINES = 40
 KINDS = {
     "fill": (N_("Fill"), N_("Fill: write a function body that is missing from the real code.")),
     "predict": (N_("Predict"), N_("Predict: say what the program will print before you run it.")),
@@ -202,16 +203,17 @@ class Exercises(SphinxDirective):
         ]
 
     def program(self, exercise):
-        """Whoever predicts what a program prints reads it."""
+        """The program of a Predict exercise, folded if it is longer than about one screen."""
         if exercise.kind != "predict" or not (exercise.path / "program.cpp").exists():
             return []
+        is_short = exercise.text("program.cpp").count("\n") <= MAX_OPEN_PROGRAM_LINES
         return [
             make(
                 "details",
                 raw("<summary>program.cpp</summary>"),
                 make("div", self.file(exercise, "program.cpp", "cpp"), class_="folded"),
                 class_="program",
-                open="open",
+                open="open" if is_short else None,
             )
         ]
 

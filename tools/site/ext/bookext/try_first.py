@@ -54,6 +54,8 @@ def offers(app: Sphinx, directive: base.WeaveDirective, excerpt: Excerpt) -> lis
     for exercise in list(data[PENDING_KEY]):
         if name := revealed_function(exercise, excerpt, history):
             data[PENDING_KEY].remove(exercise)
+            if isinstance(directive.state.parent.parent, nodes.document):
+                continue  # in a chapter's opening, the function is not explained yet
             page = directive.page_uri(f"chapters/{exercise.chapter}")
             text = _(
                 "`Try it first <{link}>`__: write ``{name}`` yourself before you read it.",

@@ -6,14 +6,18 @@ import os
 import re
 import subprocess
 import sys
+from pathlib import Path
 
 import pytest
+from docutils.nodes import make_id
 
 from book.common.paths import EXTENSIONS, ROOT
 from book.serving import browsers
-from bookext.etcd_notes import counterpart
+from bookext.etcd_mentions import REVIEW_SECTIONS
+from bookext.etcd_notes import TABLE, counterpart, parts, table
 from weave.cpp.symbols import Symbol
-from weave.etcd import links
+from weave.errors import WeaveError
+from weave.etcd import files, links
 
 NODE = """// A made-up file: </script><img src=x onerror="fail()"> &amp; 你好
 package raft
@@ -30,19 +34,28 @@ func (n *node) stepWithWaitOption(
 \treturn 0
 }
 """
+COMMENT = "\t// This made-up comment has eighty columns, like most of the lines of the real ones.\n"
+NODE += f"func (n *node) run() {{\n{COMMENT * 500}}}\n"
+NOTES = """
+["node.go"]
+"node.stepWithWaitOption" = "front-door#sending"
+"node.run 15-300 first" = "front-door#the-front-door"
+"node.run 301-516 second" = "front-door#sending node::Loop::propose"
+"""
 SERVER = "package server\n" + "\n" * 200 + "func serve() { <-mailbox }\n"
 CONF = f"""
 import sys
 sys.path[:0] = [{str(EXTENSIONS)!r}, {str(ROOT / "tools")!r}]
 from bookext import pages, theme
 extensions = ["weave.sphinx_ext", "bookext.nodes", "bookext.etcd_index", "bookext.etcd_pane"]
+extensions += ["bookext.try_first"]
 weave_root = {str(ROOT)!r}
 weave_source_pages = False
 root_doc = "chapters/front-door"
 html_theme = "furo"
 html_theme_options = theme.furo_options()
 html_static_path = [{str(ROOT / "tools/site/static")!r}]
-html_css_files = ["book.css"]
+html_css_files = ["fonts.css", "book.css"]
 pygments_style = "bookext.code_style.Light"
 pygments_dark_style = "bookext.code_style.Dark"
 def setup(app):
@@ -99,6 +112,7 @@ def book(tmp_path_factory):
         "conf.py": CONF,
         "chapters/front-door.rst": CHAPTER,
         "chapters/etcd-origins.tsv": "",
+        TABLE: NOTES,
         f"{raft}/node.go": NODE,
         f"{raft}/unlinked.go": "package raft\n",
         f"{etcd}/server/serve.go": SERVER,
@@ -134,11 +148,48 @@ def test_a_listing_has_its_lines_and_credit(book):
 
 
 def test_notes_lead_to_the_section_and_to_our_code(book):
-    struct, function = data(book / "site/_static/etcd-notes.js")["node.go"]
-    assert [(note["first"], note["last"]) for note in (struct, function)] == [(4, 4), (6, 14)]
-    for note in (struct, function):
-        assert note["section"]["url"] == "chapters/front-door.html#sending"
-    assert function["ours"]["text"] == "node::Node::stepWithWaitOption"
+    notes = data(book / "site/_static/etcd-notes.js")["node.go"]
+    assert notes[0]["section"] is None, "a link to the struct is not an explanation"
+    assert [
+        (n["name"], n["first"], n["last"], n["section"]["url"].partition("#")[2]) for n in notes[1:]
+    ] == [
+        ("node.stepWithWaitOption", 6, 14, "sending"),
+        ("node.run · first", 15, 300, "the-front-door"),
+        ("node.run · second", 301, 516, "sending"),
+    ]
+    assert notes[1]["ours"]["text"] == "node::Node::stepWithWaitOption"
+    assert notes[3]["ours"]["text"] == "node::Loop::propose"
+
+
+@pytest.mark.parametrize(
+    ("keys", "problem"),
+    [
+        (["node.gone"], "for a name in node.go"),
+        (["node.run 20-30"], "FIRST-LAST LABEL"),
+        (["node.run 14-30 early"], "not within lines 15-516"),
+        (["node.run", "node.run 20-30 inner"], "two notes cover line 20"),
+    ],
+)
+def test_a_note_that_does_not_fit_the_source_is_rejected(keys: list[str], problem: str) -> None:
+    with pytest.raises(WeaveError, match=problem):
+        parts(files.File("node.go", NODE), dict.fromkeys(keys, "front-door#sending"))
+
+
+def test_every_note_of_the_book_names_an_explaining_section() -> None:
+    sections = {
+        f"{page.stem}#{make_id(heading)}"
+        for page in (ROOT / "chapters").glob("*.rst")
+        for heading in re.findall(r"^(.+)\n[-=^]{3,}$", page.read_text("utf-8"), re.MULTILINE)
+        if make_id(heading) not in REVIEW_SECTIONS
+    }
+    named = {value.split()[0] for rows in table(ROOT).values() for value in rows.values()}
+    assert named and not named - sections, f"correct these rows of {TABLE}"
+
+
+def test_an_opening_shows_the_go_and_its_table_first_and_offers_no_exercise(book: Path) -> None:
+    page = (book / "site/chapters/front-door.html").read_text("utf-8")
+    assert page.index("x-etcd") < page.index("b-branches") < page.index("x-newborn")
+    assert "Try it first" not in page
 
 
 def test_a_common_name_in_another_class_or_module_is_no_counterpart():

@@ -18,6 +18,7 @@
 
   for (const [index, box] of document.querySelectorAll(".b-compare").entries()) {
     const lines = box.querySelectorAll(".x-line");
+    const repeated = globalThis.BOOK_PANE.make("pre", { className: "branch-lines" });
     for (const row of box.querySelectorAll("tbody tr")) {
       const choice = globalThis.BOOK_PANE.make("input", {
         type: "radio",
@@ -32,6 +33,9 @@
           const belongs = line.closest(".x-etcd") ? linksTo : quotes;
           line.classList.toggle("is-marked", belongs(row, line));
         }
+        const marked = [...box.querySelectorAll(".x-etcd .is-marked")];
+        repeated.replaceChildren(...marked.map((line) => line.dataset.n + line.textContent));
+        row.cells[0].append(repeated);
       });
     }
     box.querySelector("tbody tr").click();
