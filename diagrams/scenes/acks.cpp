@@ -1,14 +1,16 @@
 // Five voters acknowledge at different indexes, and the commit index follows the middle.
 // The leader counts with the real MajorityConfig; the messages are played by hand.
 #include <algorithm>
-#include <cstdio>
 #include <functional>
 #include <map>
+#include <memory>
 #include <string>
 #include <vector>
 
 #include "base/text.hpp"
+#include "raft/memory_storage.hpp"
 #include "raft/quorum/majority.hpp"
+#include "strips.hpp"
 
 namespace {
 
@@ -19,62 +21,67 @@ using raft::NodeId;
 const raft::quorum::MajorityConfig kVoters = {1, 2, 3, 4, 5};
 constexpr NodeId kLeader = 1;
 
-// What the leader knows, and the events of the picture so far.
+std::string roleOf(NodeId id) {
+  return id == kLeader ? "leader" : "follower";
+}
+
+std::vector<scenes::Strip> lanes() {
+  std::vector<scenes::Strip> all;
+  for (const NodeId id : kVoters)
+    all.push_back({text(id), text("node ", id), roleOf(id)});
+  return all;
+}
+
+// The voters' disks, with entries of term 1, and the leader's match indexes.
 class Scene {
  public:
-  void holds(NodeId voter, Index last) {
-    add(text(R"("kind":"log","lane":")", voter, R"(","log":)", strip(last),
-             commitOf(voter)));
-    if (voter == kLeader) acked_[kLeader] = last;
+  explicit Scene(const std::vector<Index>& lastIndexes) {
+    for (const NodeId id : kVoters) {
+      disks_[id] = std::make_shared<raft::MemoryStorage>();
+      fill(id, lastIndexes[id - 1]);
+      play_.watch(text(id), [this, id] {
+        return scenes::card(id == down_ ? "down" : roleOf(id), 1, logOf(id), *disks_[id]);
+      });
+    }
+    acked_[kLeader] = disks_[kLeader]->lastIndex();
   }
 
-  void falls(NodeId voter) { add(text(R"("kind":"crash","lane":")", voter, "\"")); }
+  void draw(NodeId voter) { play_.log(text(voter), logOf(voter)); }
+
+  void holds(NodeId voter, Index last) {
+    fill(voter, last);
+    draw(voter);
+  }
+
+  void falls(NodeId voter) {
+    down_ = voter;
+    play_.crash(text(voter));
+  }
 
   // A follower acknowledges, and the leader looks at the middle again.
   void acks(NodeId follower, Index index) {
-    add(text(R"("kind":"send","lane":")", follower, R"(","to":")", kLeader,
-             R"(","text":"MsgAppResp )", index, "\""));
+    play_.send(text(follower), text(kLeader), text("MsgAppResp ", index));
     acked_[follower] = index;
-    add(text(R"("kind":"arrive","lane":")", kLeader, R"(","text":"MsgAppResp )", index,
-             "\""));
-
     const Index committed = kVoters.committedIndex([&](NodeId id) { return acked_[id]; });
-    add(text(R"("kind":"note","text":"sorted match indexes: )", row(), "\""));
+    play_.note("", "sorted match indexes: " + row());
     if (committed == committed_) return;
     committed_ = committed;
-    holds(kLeader, acked_[kLeader]);
+    draw(kLeader);
   }
 
-  void print() const {
-    std::printf(
-        "{\"title\":\"Five voters: the commit index is the median match index\",\n");
-    std::printf("\"lanes\":[");
-    for (const NodeId id : kVoters) {
-      const char* const role = id == kLeader ? "leader" : "follower";
-      std::printf(
-          "%s{\"id\":\"%d\",\"label\":\"node %d\",\"kind\":\"node\",\"state\":\"%s\"}",
-          id == kLeader ? "" : ",", static_cast<int>(id), static_cast<int>(id), role);
-    }
-    std::printf("],\n\"events\":[\n");
-    for (std::size_t i = 0; i < events_.size(); ++i) {
-      std::printf("{\"seq\":%zu,%s}%s\n", i + 1, events_[i].c_str(),
-                  i + 1 < events_.size() ? "," : "");
-    }
-    std::printf("]}\n");
-  }
+  void print() const { play_.print(); }
 
  private:
-  void add(std::string event) { events_.push_back(std::move(event)); }
-
-  // So many entries, all of term 1.
-  static std::string strip(Index last) {
-    std::string terms;
-    for (Index i = 0; i < last; ++i) terms += terms.empty() ? "1" : ",1";
-    return "[" + terms + "]";
+  void fill(NodeId voter, Index last) {
+    for (Index i = disks_[voter]->lastIndex() + 1; i <= last; ++i) {
+      disks_[voter]->append({raftpb::Entry{.term = 1, .index = i}});
+    }
   }
 
-  std::string commitOf(NodeId voter) const {
-    return voter == kLeader ? text(",\"commit\":", committed_) : "";
+  raft::RaftLog logOf(NodeId voter) {
+    raft::RaftLog log(disks_[voter], [](raft::Level, const std::string&) {});
+    if (voter == kLeader) log.commitTo(committed_);
+    return log;
   }
 
   // The acknowledgements, highest first, the middle one in brackets.
@@ -92,17 +99,17 @@ class Scene {
 
   std::map<NodeId, Index> acked_;
   Index committed_ = 0;
-  std::vector<std::string> events_;
+  std::map<NodeId, std::shared_ptr<raft::MemoryStorage>> disks_;
+  NodeId down_ = 0;
+  scenes::Strips play_{"Five voters: the commit index is the median match index",
+                       lanes()};
 };
 
 }  // namespace
 
 int main() {
-  Scene scene;
-  scene.holds(1, 6);
-  scene.holds(2, 4);
-  scene.holds(3, 2);
-  scene.holds(4, 6);
+  Scene scene({6, 4, 2, 6, 0});
+  for (const NodeId id : {1U, 2U, 3U, 4U}) scene.draw(id);
   scene.falls(5);
   scene.acks(2, 4);
   scene.acks(3, 2);

@@ -18,18 +18,47 @@ using raft::Term;
 
 namespace {
 
+constexpr Term kTerm = 3;
+
+// A node, of which this chapter has only the storage and the log.
+struct Replica {
+  Replica(scenes::Strips& play, const std::string& id, const raftpb::Entries& entries,
+          Index committed)
+      : lane(id), storage(storageWith(entries)), log(storage, raft::silent()) {
+    log.commitTo(committed);
+    play.watch(lane, [this] {
+      return scenes::card(lane == "leader" ? "leader" : "follower", kTerm, log, *storage);
+    });
+  }
+
+  static std::shared_ptr<MemoryStorage> storageWith(const raftpb::Entries& entries) {
+    auto filled = std::make_shared<MemoryStorage>();
+    filled->append(entries);
+    return filled;
+  }
+
+  std::string lane;
+  std::shared_ptr<MemoryStorage> storage;
+  RaftLog log;
+};
+
 // The leader has to send what comes after `match`: is the entry before it still known?
-void serve(scenes::Strips& play, const RaftLog& log, const std::string& follower,
-           Index match) {
-  play.send(follower, "leader", text("I have up to ", match));
+void serve(scenes::Strips& play, const RaftLog& log, Replica& follower) {
+  const Index match = follower.log.lastIndex();
+  play.send(follower.lane, "leader", text("I have up to ", match));
   const Result<Term> term = log.term(match);
   if (!term) {
     play.note("leader", text("term(", match, "): ", term.error().message()));
-    play.send("leader", follower, "MsgSnap 4/t2");
+    play.send("leader", follower.lane, "MsgSnap 4/t2",
+              [&] { follower.log.restore(*log.snapshot()); });
     return;
   }
   play.note("leader", text("term(", match, ") is ", *term));
-  play.send("leader", follower, text("MsgApp after ", match, "/t", *term, ": 5, 6"));
+  const raft::LogSlice rest{.term = kTerm,
+                            .prev = {.term = *term, .index = match},
+                            .entries = *log.entries(match + 1, raft::kNoLimit)};
+  play.send("leader", follower.lane, text("MsgApp after ", match, "/t", *term, ": 5, 6"),
+            [&] { (void)follower.log.maybeAppend(rest, log.committed()); });
 }
 
 }  // namespace
@@ -38,12 +67,13 @@ int main() {
   scenes::Strips play("A compaction, and two followers", {{"leader", "leader", "leader"},
                                                           {"close", "node 2", "follower"},
                                                           {"far", "node 3", "follower"}});
-  const auto storage = std::make_shared<MemoryStorage>();
-  storage->append(entriesAt(1, {1, 1, 2, 2, 3, 3}));
-  RaftLog log(storage, raft::silent());
-  log.commitTo(5);
-  log.acceptApplying(5, 0, true);
-  log.appliedTo(5, 0);
+  Replica leader(play, "leader", entriesAt(1, {1, 1, 2, 2, 3, 3}), 4);
+  Replica close(play, "close", entriesAt(1, {1, 1, 2, 2}), 4);
+  Replica far(play, "far", entriesAt(1, {1, 1}), 2);
+  const auto& storage = leader.storage;
+  RaftLog& log = leader.log;
+  log.acceptApplying(4, 0, true);
+  log.appliedTo(4, 0);
   play.log("leader", log);
 
   (void)storage->createSnapshot(4, std::nullopt, "the state at 4");
@@ -54,7 +84,7 @@ int main() {
                            ", term(4) is still ", *storage->term(4)));
   play.log("leader", log);
 
-  serve(play, log, "close", 4);
-  serve(play, log, "far", 2);
+  serve(play, log, close);
+  serve(play, log, far);
   play.print();
 }

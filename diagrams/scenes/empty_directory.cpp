@@ -6,7 +6,7 @@
 #include <string>
 
 #include "fs/memory_disk.hpp"
-#include "rafttest/label.hpp"
+#include "raft_words.hpp"
 #include "server/examples/notes.hpp"
 #include "server/storage/member.hpp"
 #include "strips.hpp"
@@ -23,6 +23,9 @@ class Three {
     campaign(1);
     deliver();
     isDrawn_ = true;
+    for (const NodeId id : {1U, 2U, 3U}) {
+      play_.watch(std::to_string(id), [this, id] { return cardOf(at(id)); });
+    }
     for (const NodeId id : {1U, 2U, 3U}) drawLog(id);
   }
 
@@ -41,12 +44,14 @@ class Three {
     at(id).member.reset();
     at(id).disk = {};
     at(id).notes = {};
-    play_.restart(std::to_string(id));
     start(id);
+    play_.restart(std::to_string(id));
     drawLog(id);
   }
   void propose(NodeId id, const std::string& note) {
     (void)at(id).node->propose(note);
+    play_.note(std::to_string(id), base::text("proposes ", note, " as entry ",
+                                              at(id).node->raftLog().lastIndex()));
     work(id);
   }
   void campaign(NodeId id) {
@@ -63,8 +68,8 @@ class Three {
         if (isDrawn_) play_.lose(std::to_string(m.from), letter);
         continue;
       }
-      if (isDrawn_) play_.arrive(letter);
       (void)at(m.to).node->step(m);
+      if (isDrawn_) play_.arrive(letter);
       work(m.to);
     }
   }
@@ -86,6 +91,14 @@ class Three {
     scenes::Strips::Letter letter;
   };
 
+  static std::string cardOf(const One& one) {
+    const auto storage = one.member->config().storage;
+    if (!one.node) return scenes::crashedCard(storage);
+    const raft::Status status = one.node->status();
+    return scenes::card(scenes::roleName(status.softState.raftState),
+                        status.hardState.term, one.node->raftLog(), *storage);
+  }
+
   One& at(NodeId id) { return members_[id]; }
   void work(NodeId id) {
     const raft::Status now = at(id).node->status();
@@ -100,7 +113,7 @@ class Three {
       Sent sent{.message = m, .letter = {}};
       if (isDrawn_) {
         sent.letter =
-            play_.post(std::to_string(m.from), std::to_string(m.to), rafttest::label(m));
+            play_.post(std::to_string(m.from), std::to_string(m.to), scenes::words(m));
       }
       letters_.push_back(std::move(sent));
     });
@@ -121,7 +134,6 @@ int main() {
                        {"2", "node 2", "follower"},
                        {"3", "node 3", "follower"}});
   Three three(play);
-  play.note("1", "proposes blue as entry 5");
   three.propose(1, "blue");
   three.deliver(3);
   play.note("1", "reports success to the client");

@@ -6,13 +6,7 @@ int main() {
                         scenes::fiveServers());
   scenes::Figure8 figure(strips);
   figure.theOldEntryOnThreeOfFive();
-
-  figure.cluster.drops = [](const raftpb::Message& m) { return m.to == 4 || m.to == 5; };
-  figure.cluster.beat(1);
-  figure.drawAppends();
-  strips.note("S1", base::text("on a majority: ", figure.onAMajority(),
-                               ", committed: ", figure.cluster[1].raftLog().committed()));
-  figure.drawLogs({1, 2, 3});
+  figure.theNewEntryOnThreeOfFive();
   figure.theOldLeaderGoesAndS5Returns();
   strips.print();
 }

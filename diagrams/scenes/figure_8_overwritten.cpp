@@ -7,7 +7,6 @@ int main() {
   scenes::Figure8 figure(strips);
   figure.theOldEntryOnThreeOfFive();
   figure.theOldLeaderGoesAndS5Returns();
-  figure.drawOverwriting();
-  figure.drawLogs({2, 3, 4, 5});
+  figure.theOldEntryIsOverwritten();
   strips.print();
 }

@@ -8,7 +8,7 @@ int main() {
   for (auto m : scene.sent) {
     for (auto answer : scene.tellFollower(m)) scene.tellLeader(answer);
   }
-  scene.logs();
+  scene.begin();
   scene.progress();
 
   std::vector<std::pair<scenes::Strips::Letter, scenes::Message>> underWay;

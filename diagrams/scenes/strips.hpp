@@ -5,12 +5,16 @@
 // recorded.
 #pragma once
 
+#include <cstddef>
 #include <cstdio>
+#include <functional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <vector>
 
+#include "cards.hpp"
 #include "raft/log.hpp"
 
 namespace scenes {
@@ -28,14 +32,23 @@ class Strips {
   Strips(std::string title, std::vector<Strip> lanes)
       : title_(std::move(title)), lanes_(std::move(lanes)) {}
 
+  /// Calls `read` for a node's card, now and at every later event.
+  void watch(const std::string& lane, std::function<std::string()> read) {
+    cards_.set(number_, lane, read());
+    watched_[lane] = std::move(read);
+  }
+
   /// A remark beside a lane.
   void note(const std::string& lane, const std::string& text) {
     event("note", lane, ",\"text\":" + quoted(text));
   }
 
-  /// One lane tells another something, and it arrives.
-  void send(const std::string& from, const std::string& to, const std::string& text) {
-    arrive(post(from, to, text));
+  /// Sends a message, which arrives in the next line. `receive` handles the message.
+  void send(const std::string& from, const std::string& to, const std::string& text,
+            const std::function<void()>& receive = {}) {
+    const Letter letter = post(from, to, text);
+    if (receive) receive();
+    arrive(letter);
   }
 
   /// A message under way.
@@ -93,26 +106,22 @@ class Strips {
       }
       out += "}";
     }
-    std::printf("%s],\n\"channels\":[],\n\"events\":[\n%s\n]}\n", out.c_str(),
-                events_.c_str());
+    const std::string cards = watched_.empty() ? "" : ",\n" + cards_.json();
+    std::printf("%s],\n\"channels\":[],\n\"events\":[\n%s\n]%s}\n", out.c_str(),
+                events_.c_str(), cards.c_str());
   }
 
  private:
   void strip(const std::string& lane, const raftpb::Entries& entries, raft::Index first,
              raft::Index committed) {
-    std::string terms;
-    for (const raftpb::Entry& entry : entries) {
-      terms += (terms.empty() ? "" : ",") + std::to_string(entry.term);
-    }
-    event("log", lane,
-          ",\"log\":[" + terms + "],\"first\":" + std::to_string(first) +
-              ",\"commit\":" + std::to_string(committed));
+    event("log", lane, "," + logJson(entries, first, committed));
   }
 
   void event(std::string_view kind, const std::string& lane, const std::string& rest) {
     if (!events_.empty()) events_ += ",\n";
     events_ += "{\"seq\":" + std::to_string(++number_) + ",\"kind\":" + quoted(kind) +
                ",\"lane\":" + quoted(lane) + rest + "}";
+    for (const auto& [id, read] : watched_) cards_.set(number_, id, read());
   }
 
   static std::string quoted(std::string_view text) {
@@ -127,7 +136,9 @@ class Strips {
   std::string title_;
   std::vector<Strip> lanes_;
   std::string events_;
-  int number_ = 0;
+  std::map<std::string, std::function<std::string()>> watched_;
+  Cards cards_;
+  std::size_t number_ = 0;
   int sent_ = 0;
 };
 

@@ -9,6 +9,7 @@
 
 #include "base/text.hpp"
 #include "raft/cluster_test.hpp"
+#include "raft_words.hpp"
 #include "strips.hpp"
 
 namespace scenes {
@@ -19,28 +20,6 @@ using raft::test::Machine;
 using raftpb::Message;
 using raftpb::MessageType;
 using Terms = std::vector<Term>;
-
-/// An entry's place and term, as the pictures write it: "3/t1".
-inline std::string place(raft::Index index, Term term) {
-  return index == 0 ? "the beginning" : text(index, "/t", term);
-}
-
-/// A message in a few words.
-inline std::string words(const Message& m) {
-  if (m.type == MessageType::MsgHeartbeat) return text("MsgHeartbeat commit ", m.commit);
-  if (m.type == MessageType::MsgHeartbeatResp) return "MsgHeartbeatResp";
-  if (m.type == MessageType::MsgAppResp && !m.reject) {
-    return text("MsgAppResp yes, up to ", m.index);
-  }
-  if (m.type == MessageType::MsgAppResp) {
-    return text("MsgAppResp no, perhaps ", place(m.rejectHint, m.logTerm));
-  }
-  std::string out = text("MsgApp after ", place(m.index, m.logTerm));
-  if (m.entries.empty()) return out;
-  out += text(": ", place(m.entries.front().index, m.entries.front().term));
-  if (m.entries.size() == 1) return out;
-  return out + text(" … ", place(m.entries.back().index, m.entries.back().term));
-}
 
 /// The leader is node 1, the follower node 2.
 class TwoNodes {
@@ -67,8 +46,9 @@ class TwoNodes {
   std::vector<Message> propose(const std::string& data) {
     Message m{.type = MessageType::MsgProp, .from = 1};
     m.entries.push_back({.data = data});
+    std::vector<Message> appends = tellLeader(std::move(m));
     play.note("1", text("a client proposes ", data));
-    return tellLeader(std::move(m));
+    return appends;
   }
 
   /// To the follower, and its answers back, until the two have nothing more to say.
@@ -77,9 +57,10 @@ class TwoNodes {
       std::vector<Message> next;
       for (Message& m : messages) {
         const bool down = m.to == 2;
-        play.send(down ? "1" : "2", down ? "2" : "1", words(m));
+        const auto letter = play.post(down ? "1" : "2", down ? "2" : "1", words(m));
         const std::size_t before = length();
         auto answers = down ? tellFollower(m) : tellLeader(m);
+        play.arrive(letter);
         if (down && length() != before) followersLog();
         for (Message& answer : answers) next.push_back(std::move(answer));
       }
@@ -87,7 +68,10 @@ class TwoNodes {
     }
   }
 
-  void logs() {
+  /// Starts the picture with both logs.
+  void begin() {
+    play.watch("1", [this] { return cardOf(leader_); });
+    play.watch("2", [this] { return cardOf(follower_); });
     play.log("1", leader_.raft.raftLog());
     followersLog();
   }
@@ -99,6 +83,10 @@ class TwoNodes {
   std::vector<Message> sent;  ///< what the leader said when it was elected
 
  private:
+  static std::string cardOf(Machine& machine) {
+    auto& [storage, node] = machine;
+    return card(roleName(node.state()), node.term(), node.raftLog(), *storage);
+  }
   std::vector<Message> told(Machine& machine, Message m, raft::NodeId other) {
     std::ignore = machine.raft.step(std::move(m));
     std::vector<Message> out;

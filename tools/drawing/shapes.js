@@ -5,7 +5,7 @@
 // so that light, dark and print each tune them; the shape says the same to who sees no colour.
 
 // terms are bands of tint; after six they start again, and the number is always written
-export const TINTS = 6;
+export const TINTS = 7;
 const ESCAPES = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#x27;" };
 
 export const escape = (words) => String(words).replace(/[&<>"']/g, (c) => ESCAPES[c]);

@@ -73,13 +73,8 @@ export function partitionIn({ kind, text = "" }) {
   return form?.startsWith("The network is ") ? (values.ids?.split(" ") ?? []) : undefined;
 }
 
-// In `MsgApp 1/11 +2`, the pair names the entry before the new ones. A bare pair names the entry
-// that the message carries, so it is shown in brackets, as etcd prints a message's entries.
-const CARRIED = /^MsgApp (\d+\/\d+)$/;
-
 /** Translates a text of a trace. */
 export function translateText(text) {
-  if (CARRIED.test(text)) return text.replace(CARRIED, "MsgApp [$1]");
   if (!globalThis.BOOK_WORDS) return text;
   const whole = translated(text);
   const { form, values } = (whole === text && formOf(text)) || {};

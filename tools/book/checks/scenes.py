@@ -2,6 +2,7 @@
 
 Pages are drawn from the files in diagrams/traces without running anything. This check is what ties
 those files to the code. It does the same for the interactive figures in diagrams/recordings.
+It also fails if a node's card in the animated cluster contradicts a line of the scene.
 """
 
 from __future__ import annotations
@@ -14,7 +15,7 @@ from book.common import process
 from book.common.paths import RECORDINGS, ROOT, SCENES, in_repository
 from book.common.refusal import Refusal
 from book.cpp.stage_trees import stage_tree
-from book.scenes import drawing, pictures, scenario_files
+from book.scenes import cards, drawing, pictures, scenario_files
 from weave.files import write_if_changed
 
 RUNS = 3
@@ -44,6 +45,7 @@ def check(context: Context) -> Outcome:
         golden = {TRANSCRIPTS / f"{name}.txt": scene.transcript} if name in with_transcript else {}
         golden[SCENES / f"{name}.json"] = traces[name]
         found = [difference(file, text, context.rewrite) for file, text in golden.items()]
+        found += cards.contradictions(traces[name])
         problems[name] = next(filter(None, found), "")
     problems |= check_orphans(SCENES, set(problems), context.rewrite)
     problems |= _figures(programs, pictures.figure_names(tree), context.rewrite)

@@ -54,6 +54,7 @@ PICTURE_LIGHT = {
     "t3": "#d3e8c8",
     "t4": "#efcfdd",
     "t5": "#d9d2ee",
+    "t6": "#bfe8e2",
 }
 PICTURE_DARK = {
     "p-ink": "#e6e1d8",
@@ -75,6 +76,7 @@ PICTURE_DARK = {
     "t3": "#2f4a22",
     "t4": "#5a2b41",
     "t5": "#3d3566",
+    "t6": "#174c49",
 }
 
 

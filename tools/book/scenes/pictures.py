@@ -20,7 +20,8 @@ from weave.pages import orders, rst
 
 
 def scene_names(tree: Path) -> list[str]:
-    return sorted(path.stem for path in (tree / "diagrams" / "scenes").glob("*.cpp"))
+    programs = (tree / "diagrams" / "scenes").glob("*.cpp")
+    return sorted(path.stem for path in programs if path.stem != scenario_files.PLAYER)
 
 
 def figure_names(tree: Path) -> list[str]:
@@ -51,7 +52,7 @@ def build_programs(
     scenes = scene_names(tree) + figure_names(tree)
     targets = [f"scene_{name}" for name in scenes if name in only or not only]
     if scenario_files.names() and (not only or set(only) - set(scenes)):
-        targets.append(scenario_files.PLAYER)
+        targets += [scenario_files.PLAYER, scenario_files.RECORDER]
     if targets:
         done = cmake.build(build_dir, targets, on_progress)
         if not done.ok:
@@ -77,7 +78,7 @@ def run(programs: Path, name: str) -> str:
         return (ROOT / orders.FOLDER / f"{name}.json").read_text(encoding="utf-8")
     if name in scenario_files.names():
         file = scenario_files.FOLDER / f"{name}.txt"
-        return scenario_files.trace(programs / scenario_files.PLAYER, file)
+        return scenario_files.trace(programs / scenario_files.RECORDER, file)
     return run_program(programs / f"scene_{name}")
 
 

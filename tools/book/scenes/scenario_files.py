@@ -16,6 +16,7 @@ from book.cpp.stage_trees import stage_tree
 
 FOLDER = ROOT / "diagrams" / "scenarios"
 PLAYER = "scenario"  # the program
+RECORDER = f"scene_{PLAYER}"  # diagrams/scenes/scenario.cpp
 TIMEOUT_SECONDS = 60.0  # seconds for one file
 
 
@@ -24,19 +25,15 @@ def names() -> list[str]:
     return sorted(path.stem for path in FOLDER.glob("*.txt"))
 
 
-def trace(program: Path, file: Path) -> str:
+def trace(recorder: Path, file: Path) -> str:
     """Runs a scenario, checks its output against the expected output, and returns the trace."""
-    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-        out = Path(scratch) / "trace.json"
-        done = process.run(
-            [program, "--quiet", "--trace", out, shown(file)], timeout=TIMEOUT_SECONDS
+    done = process.run([recorder, shown(file)], timeout=TIMEOUT_SECONDS)
+    if not done.ok:
+        raise Refusal(
+            error_message(done),
+            f"if the new output is correct, run ./book scenario {typed(file)} --rewrite",
         )
-        if not done.ok:
-            raise Refusal(
-                error_message(done),
-                f"if the new output is correct, run ./book scenario {typed(file)} --rewrite",
-            )
-        return out.read_text(encoding="utf-8")
+    return done.output
 
 
 def with_actual_output(player: Path, text: str) -> str:

@@ -2,7 +2,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { wrap } from "../shapes.js";
-import { translateText } from "../texts.js";
 import { isCluster, opening } from "../trace.js";
 
 const kinds = (...all) => all.map((kind) => ({ kind, lane: kind === "note" ? "" : "1" }));
@@ -24,9 +23,4 @@ test("a trace is a cluster only if every lane is a node with a role", () => {
 
 test("a term stays on one line with its number", () => {
   assert.deepEqual(wrap("leader, term 1", 12), ["leader,", "term 1"]);
-});
-
-test("a MsgApp that names the entry it carries differs from one that names the entry before", () => {
-  assert.equal(translateText("MsgApp 3/2"), "MsgApp [3/2]");
-  assert.equal(translateText("MsgApp 1/11 +2"), "MsgApp 1/11 +2");
 });

@@ -138,6 +138,32 @@ std::string snapshotOf(const EnvNode& node) {
               ",\"progress\":", progressOf(node), ",\"reads\":", readsOf(node), "}");
 }
 
+// What the animated cluster shows of a node, as in diagrams/scenes/cards.hpp. Unlike a
+// snapshot, a card has the log in memory, and can be read in the middle of a Ready.
+std::string cardOf(const EnvNode& node) {
+  const raft::MemoryStorage& disk = *node.storage;
+  const raft::RaftLog* const log = node.raw ? &node.raw->raftLog() : nullptr;
+  const raft::Index first = log ? log->firstIndex() : disk.firstIndex();
+  const raft::Index last = log ? log->lastIndex() : disk.lastIndex();
+  std::vector<raft::Term> terms;
+  std::uint64_t unwritten = 0;
+  for (raft::Index i = first; i <= last; ++i) {
+    const auto stored = disk.term(i);
+    terms.push_back(log ? *log->term(i) : *stored);
+    if (!stored || *stored != terms.back()) ++unwritten;
+  }
+  const raft::HardState hardState = statusOf(node).hardState;
+  return JsonObject()
+      .add("id", node.config.id)
+      .add("state", stateOf(node))
+      .add("term", hardState.term)
+      .add("log", terms)
+      .add("first", first)
+      .add("commit", hardState.commit)
+      .add("unwritten", unwritten)
+      .text();
+}
+
 // Listens like a trace, and notes behind each of the trace's events how nodes and
 // messages stand then.
 class Watcher final : public rafttest::Observer {
@@ -175,14 +201,12 @@ class Watcher final : public rafttest::Observer {
 
   // Notes a node's state, if it is not as it was.
   void look(const EnvNode& node) {
-    std::string now = snapshotOf(node);
-    std::string& known = known_[node.config.id];
-    if (known == now) return;
-    known = std::move(now);
-    items_.push_back(text("{\"node\":", known, "}"));
+    keep("node", snapshotOf(node), known_[node.config.id]);
   }
 
   std::string take() { return inBrackets(std::exchange(items_, {})); }
+
+  rafttest::InteractionEnv env{this};
 
  private:
   // A comment line that orders a new picture, and nothing else.
@@ -214,24 +238,35 @@ class Watcher final : public rafttest::Observer {
     items_.push_back(text("{\"gone\":", m.number, how, "}"));
   }
 
+  // The cards follow the first new event, so that no event is ahead of them.
   void keepEvents() {
+    if (drawn_ == trace_.events().size()) keepCards();
     for (; drawn_ < trace_.events().size(); ++drawn_) {
       items_.push_back(text("{\"event\":", trace_.events()[drawn_], "}"));
+      keepCards();
     }
+  }
+
+  void keepCards() {
+    for (const auto& node : env.nodes()) {
+      keep("card", cardOf(*node), cards_[node->config.id]);
+    }
+  }
+
+  void keep(std::string_view key, std::string now, std::string& known) {
+    if (known == now) return;
+    known = std::move(now);
+    items_.push_back(text("{\"", key, "\":", known, "}"));
   }
 
   rafttest::Trace trace_;
   std::size_t drawn_ = 0;
   std::map<raft::NodeId, std::string> known_;
+  std::map<raft::NodeId, std::string> cards_;
   std::vector<std::string> items_;
 };
 
-struct Session {
-  Watcher watcher;
-  rafttest::InteractionEnv env{&watcher};
-};
-
-std::unique_ptr<Session> session;
+std::unique_ptr<Watcher> session;
 std::string in;
 std::string out;
 std::string trace;  // of the file that was rewritten last
@@ -244,14 +279,14 @@ rafttest::Directive playing;
 std::string described(const rafttest::Directive& d, std::string_view said) {
   return text("{\"source\":", rafttest::quoted(d.source),
               ",\"cmd\":", rafttest::quoted(d.cmd), ",\"said\":", rafttest::quoted(said),
-              ",\"items\":", session->watcher.take(), "}");
+              ",\"items\":", session->take(), "}");
 }
 
 // Plays one directive; a complaint, or nothing.
 std::string played(rafttest::Directive d) {
   playing = std::move(d);
   const std::string said = session->env.handle(playing);
-  for (const auto& node : session->env.nodes()) session->watcher.look(*node);
+  for (const auto& node : session->env.nodes()) session->look(*node);
   told.push_back(described(playing, said));
   return playing.complaint;
 }
@@ -293,7 +328,7 @@ EXPORT(answerSize) std::size_t answerSize() {
 
 /// A new cluster, without nodes.
 EXPORT(begin) void begin() {
-  session = std::make_unique<Session>();
+  session = std::make_unique<Watcher>();
 }
 
 /// Plays the input on the cluster, up to the first complaint.

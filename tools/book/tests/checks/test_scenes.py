@@ -1,5 +1,8 @@
 """The check `scenes` fails when a committed trace is not what the code prints."""
 
+import json
+from pathlib import Path
+
 import pytest
 
 from book.checks import scenes
@@ -57,3 +60,20 @@ def test_the_recording_of_a_figure_is_compared_with_its_run(traces, monkeypatch)
     outcome = scenes.check(Context())
     assert outcome.failed == 2 and "sectors.json:1:" in outcome.log
     assert "removed.json belongs to no scene" in outcome.log
+
+
+@pytest.mark.parametrize(
+    ("field", "stale"),
+    [("log", [1]), ("commit", 0), ("term", 3), ("state", "follower"), ("unwritten", 1)],
+)
+def test_a_card_that_contradicts_a_line_fails_even_with_rewrite(
+    traces: Path, monkeypatch: pytest.MonkeyPatch, field: str, stale: object
+) -> None:
+    trace = json.loads((SCENES / "figure_8_overwritten.json").read_text(encoding="utf-8"))
+    monkeypatch.setattr(scenes.pictures, "run", lambda *_: json.dumps(trace))
+    assert scenes.check(Context(rewrite=True)).ok
+    for card in trace["cards"]:
+        card[field] = stale
+    assert "contradicts the card" in scenes.check(Context(rewrite=True)).log
+    del trace["cards"]
+    assert "has no card" in scenes.check(Context(rewrite=True)).log

@@ -343,7 +343,7 @@ def test_contrast(page, picture):
     assert page["paper"] == picture["p-bg"]
     for name in ("p-ink", "p-muted", "p-accent"):
         assert contrast(picture[name], picture["p-bg"]) >= 4.5, name
-    for ground in ("p-note", "p-head", "t0", "t1", "t2", "t3", "t4", "t5"):
+    for ground in ("p-note", "p-head", "t0", "t1", "t2", "t3", "t4", "t5", "t6"):
         assert contrast(picture["p-ink"], picture[ground]) >= 4.5, ground
     for mark in ("s-leader", "s-candidate", "s-follower", "s-learner", "s-down", "p-edge"):
         assert contrast(picture[mark], picture["p-bg"]) >= 3, mark

@@ -57,19 +57,16 @@ export function messageDetails(message, fate) {
 }
 
 /** The same for a recording, of which only the trace is known. */
-export function recordedNode({ label, state, term, entries, commit, logged }) {
-  const log = entries.length
-    ? make("pre", { tabindex: "0" }, entries.map((entry) => entry.text).join("\n"))
-    : logged
-      ? _("empty")
-      : _("not recorded yet");
+export function recordedNode({ label, state, term, entries, first, commit }) {
+  const names = entries.map((entry, at) => `${first + at}/t${entry.term}`);
+  const log = names.length ? make("pre", { tabindex: "0" }, names.join("\n")) : _("empty");
   return [
     make("p", { class: "play-title" }, label),
     make(
       "dl",
       {},
-      state ? line(_("State"), term ? standing(state, term) : translated(state)) : null,
-      line(_("Committed"), logged ? String(commit) : _("not recorded yet")),
+      line(_("State"), term ? standing(state, term) : translated(state)),
+      line(_("Committed"), String(commit)),
       line(_("Log, as index/term"), log),
     ),
   ];

@@ -4,6 +4,7 @@
 // The move from one position to a later one has two halves. First the messages that arrive travel
 // to their nodes. Then the nodes change, and the messages that they sent travel halfway.
 
+import { snapshotSlots } from "./animation/view.js";
 import { reach } from "./moment.js";
 
 const HALFWAY = 0.5;
@@ -19,8 +20,20 @@ export class Notation {
   }
 
   get legend() {
-    const isLive = "directives" in this.run; // a recording has no timers
-    return ["term", "committedTerm", "waiting", "lost", ...(isLive ? ["timer"] : [])];
+    const { run } = this;
+    const isLive = "directives" in run; // a recording has no timers
+    const hasLabel = (form) => run.events.some(({ text }) => form.test(text));
+    const marks = {
+      term: true,
+      committedTerm: true,
+      unwritten: isLive || run.trace.cards?.some(({ unwritten }) => unwritten),
+      termAndIndex: isLive || hasLabel(/\d\/\d/),
+      indexAndTerm: !isLive && hasLabel(/\d\/t\d/),
+      waiting: true,
+      lost: true,
+      timer: isLive,
+    };
+    return Object.keys(marks).filter((name) => marks[name]);
   }
 
   /** The position at which the step begins that ends at `position`. */
@@ -42,15 +55,25 @@ export class Notation {
   }
 
   card(node, moment) {
-    const { entries, first, commit, committedOnDisk = commit } = node;
-    const longest = Math.max(...[...this.run.moments.at(-1).nodes.values()].map(lengthOf), 3);
+    const { run } = this;
+    const shown = { ...node, ...moment.cards?.get(node.id) };
+    const { state, term, entries, first, commit, unwritten } = shown;
+    // As in the chart, the snapshot from which all nodes start is not drawn.
+    const begin = Math.min(...[...run.moments[0].nodes.values()].map((each) => each.first));
+    const snapshotOf = (each) => ({ compacted: each.first > begin ? each.first - 1 : 0 });
+    const widthOf = (each) => each.entries.length + snapshotSlots(snapshotOf(each));
+    const longest = Math.max(...[shown, ...run.moments.at(-1).nodes.values()].map(widthOf), 3);
     return {
-      ...this.run.card(node, moment),
+      ...run.card(shown, moment),
+      ...snapshotOf(shown),
+      state,
+      term: term || undefined,
       slots: Math.min(longest, moment.nodes.size > 3 ? 6 : 8),
-      log: entries.map(({ term }, at) => ({
-        term,
+      log: entries.map((entry, at) => ({
+        term: entry.term,
         index: first + at,
-        isCommitted: first + at <= committedOnDisk,
+        isCommitted: first + at <= commit,
+        isUnwritten: entries.length - at <= unwritten,
       })),
     };
   }
@@ -67,8 +90,6 @@ export class Notation {
     return [];
   }
 }
-
-const lengthOf = ({ entries }) => entries.length;
 
 /** The cluster at a position, without messages. */
 export function stillFrame(notation, position) {

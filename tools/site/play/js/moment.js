@@ -1,8 +1,9 @@
-// The state of a cluster at one moment: {nodes, flight, cuts, waited, timeouts}.
+// The state of a cluster at one moment: {nodes, cards, flight, cuts, waited, timeouts}.
 //
-// bridge.cpp reports `nodes`, by ID, and the messages in `flight`, by number. The rest is derived
-// here. `cuts` are the sides of the network's partitions. `waited` counts each node's ticks since
-// its last message from a leader. `timeouts` has the election timeouts that directives have set.
+// bridge.cpp reports `nodes` and their `cards`, by ID, and the messages in `flight`, by number. The
+// rest is derived here. `cuts` are the sides of the network's partitions. `waited` counts each
+// node's ticks since its last message from a leader. `timeouts` has the election timeouts that
+// directives have set.
 // Moments share their unchanged parts.
 
 /** The range of the randomized election timeout, in ticks (raft.cpp, `reset`). */
@@ -12,6 +13,7 @@ const FROM_LEADER = ["MsgApp", "MsgHeartbeat", "MsgSnap"]; // from a leader only
 
 export const start = () => ({
   nodes: new Map(),
+  cards: new Map(),
   flight: new Map(),
   cuts: [],
   waited: new Map(),
@@ -37,8 +39,15 @@ export function afterDirective(moment, source) {
   return cmd === "heal" ? { ...moment, cuts: [] } : moment;
 }
 
-/** Returns the moment after one event: {node}, {sent} or {gone, lost}. */
-export function after(moment, { node, sent, gone, lost }) {
+/** Turns the terms in a card's `log` into entries, as a node has them. */
+export const withEntries = ({ log, ...card }) => ({
+  ...card,
+  entries: log.map((term) => ({ term })),
+});
+
+/** Returns the moment after one event: {node}, {card}, {sent} or {gone, lost}. */
+export function after(moment, { node, card, sent, gone, lost }) {
+  if (card) return { ...moment, cards: new Map(moment.cards).set(card.id, withEntries(card)) };
   if (node) {
     const before = moment.nodes.get(node.id);
     const now = { ...moment, nodes: new Map(moment.nodes).set(node.id, node) };

@@ -5,22 +5,10 @@
 
 import { _ } from "../../../drawing/language.js";
 import { partitionIn, translateText } from "../../../drawing/texts.js";
-import { isCluster } from "../../../drawing/trace.js";
 import { sentence } from "../../../drawing/words.js";
+import { withEntries } from "./moment.js";
 
 const toldAnew = (trace) => (trace.events ?? []).map((event) => sentence(trace, event));
-
-/** How a lane stands: what the last events said of it. */
-const untold = ({ id, label, state = "" }) => ({
-  id,
-  label: translateText(label),
-  state,
-  term: 0,
-  entries: [],
-  first: 1,
-  commit: 0,
-  logged: false,
-});
 
 export class Recording {
   /** `words`: a sentence for each event, if the page has them. */
@@ -59,8 +47,8 @@ export class Recording {
   }
 
   /** The name and the note on a node's card; see animation/view.js. */
-  card({ label, commit, logged }) {
-    return { name: label, note: logged ? _("commit {commit}", { commit }) : _("log not shown") };
+  card({ label, commit }) {
+    return { name: label, note: _("commit {commit}", { commit }) };
   }
 
   /** The lanes of a message's sender and receiver. */
@@ -103,18 +91,11 @@ export class Recording {
 
   /** How things stand after each event. Moments share what did not change. */
   #follow() {
-    const lanes = isCluster(this.trace) ? this.trace.lanes : [];
-    let moment = {
-      cuts: [],
-      nodes: new Map(lanes.map((lane) => [lane.id, untold(lane)])),
-      flight: new Map(),
-    };
+    const cuts = (this.trace.cuts ?? []).map((side) => new Set(side));
+    let moment = this.#withCards({ cuts, nodes: new Map(), flight: new Map() }, 0);
     this.moments = [moment];
     this.events.forEach((event, i) => {
-      const node = moment.nodes.get(event.lane);
-      const now = node && changed(node, event);
-      if (now)
-        moment = { ...moment, nodes: new Map(moment.nodes).set(node.id, { ...node, ...now }) };
+      moment = this.#withCards(moment, i + 1);
       const side = partitionIn(event);
       if (side) moment = { ...moment, cuts: side.length ? [...moment.cuts, new Set(side)] : [] };
       const number = this.numbers[i];
@@ -127,19 +108,16 @@ export class Recording {
       this.moments.push(moment);
     });
   }
-}
 
-/** What an event changes in how its node stands, or nothing. */
-function changed({ state }, { kind, state: becomes, term, log, first = 1, commit = 0 }) {
-  if (kind === "state") return { state: becomes, ...(term ? { term } : {}) };
-  if (kind === "log")
-    return {
-      entries: log.map((t, i) => ({ term: t, text: `${first + i}/t${t}` })),
-      first,
-      commit,
-      logged: true,
-    };
-  if (kind === "crash") return { state: "down" };
-  if (kind === "restart" && state === "down") return { state: "follower" };
-  return null;
+  /** Applies the cards that change in a line; see diagrams/scenes/cards.hpp. */
+  #withCards(moment, line) {
+    const changed = (this.trace.cards ?? []).filter((card) => card.line === line);
+    if (!changed.length) return moment;
+    const nodes = new Map(moment.nodes);
+    for (const { id, label } of this.lanes.values()) {
+      const card = changed.find(({ lane }) => lane === id);
+      if (card) nodes.set(id, { id, label: translateText(label), ...withEntries(card) });
+    }
+    return { ...moment, nodes };
+  }
 }

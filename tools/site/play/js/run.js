@@ -8,6 +8,7 @@
 // shows none of that (quiet.js), so it grows when something happens.
 
 import { _, listed } from "../../../drawing/language.js";
+import { partitionIn } from "../../../drawing/texts.js";
 import { after, afterDirective, start, timeout } from "./moment.js";
 import { sentence } from "../../../drawing/words.js";
 import { Quiet } from "./quiet.js";
@@ -126,13 +127,15 @@ export class Run {
     const first = items.findIndex(({ event }) => event);
     if (first > 0) items.unshift(...items.splice(first, 1));
     if (!items[0]?.event) this.#now = afterDirective(this.now, source);
+    // A partition takes effect in its own line, which may follow notes and logs.
+    const effective = items.find(({ event }) => event && partitionIn(event)) ?? items[0];
     for (const item of items) {
       if (item.event) {
         for (const event of this.quiet.of(item.event, isTime)) {
           this.events.push({ ...event, seq: this.length + 1 });
           this.moments.push(this.now);
         }
-        if (item === items[0]) this.#now = afterDirective(this.now, source);
+        if (item === effective) this.#now = afterDirective(this.now, source);
       } else {
         this.#now = after(this.now, item);
         if (item.sent) this.messages.set(item.sent.number, item.sent);

@@ -1,6 +1,9 @@
 // The node in the page against the native one: transcripts and traces are the same, byte for byte.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
+import { Notation, stillFrame } from "../js/frame.js";
+import { Recording } from "../js/recording.js";
 import { Run } from "../js/run.js";
 import { conversations, core, natively } from "./world.mjs";
 
@@ -22,6 +25,30 @@ for (const [name, text] of conversations()) {
     assert.deepEqual(drawn, { title, lanes, channels, events });
   });
 }
+
+/** The cards of a frame, without the timer and the note "Ready", which only a live scene has. */
+const cardsAt = (run, line) =>
+  stillFrame(new Notation(run), line).nodes.map(({ state, term, log, compacted, isCut, note }) => ({
+    state,
+    term,
+    log,
+    compacted,
+    isCut,
+    commit: note.split(",")[0],
+  }));
+
+for (const [name, text] of conversations(false))
+  test(`${name}: every frame of the recording has the cards of the live run`, () => {
+    const run = new Run(core());
+    run.play(text);
+    const file = new URL(`../../../../diagrams/traces/${name}.json`, import.meta.url);
+    const recording = new Recording(JSON.parse(readFileSync(file, "utf8")));
+    for (let line = 0; line <= recording.length; line += 1)
+      assert.deepEqual(
+        [line, cardsAt(recording, line)],
+        [line, cardsAt(run, Math.min(line, run.length))],
+      );
+  });
 
 test("a complaint is one line, and says what is wrong", () => {
   const run = new Run(core());

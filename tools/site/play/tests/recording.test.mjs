@@ -1,6 +1,7 @@
 // A recording offers what the player needs of a run, from nothing but a trace.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { Notation, stillFrame } from "../js/frame.js";
 import { Recording } from "../js/recording.js";
 
 const node = (id, state) => ({ id, label: `S${id}`, kind: "node", state });
@@ -14,6 +15,25 @@ const events = [
   { kind: "restart", lane: "3" },
   { kind: "state", lane: "2", state: "candidate", term: 5 },
 ].map((event, i) => ({ seq: i + 1, ...event }));
+const card = (line, lane, state, rest) => ({
+  line,
+  lane,
+  state,
+  term: 2,
+  log: [1],
+  first: 3,
+  commit: 3,
+  unwritten: 0,
+  ...rest,
+});
+const cards = [
+  card(0, "3", "follower"),
+  card(0, "2", "follower"),
+  card(0, "1", "leader", { log: [1, 2] }),
+  card(5, "3", "down"),
+  card(6, "2", "follower", { log: [1, 2], commit: 4, unwritten: 1 }),
+  card(7, "3", "follower"),
+];
 const words = events.map((event) => event.kind);
 const cluster = () =>
   new Recording(
@@ -21,6 +41,7 @@ const cluster = () =>
       title: "t",
       lanes: [node("1", "leader"), node("2", "follower"), node("3", "follower")],
       events,
+      cards,
     },
     words,
   );
@@ -32,19 +53,25 @@ test("messages are under way until they arrive or are lost", () => {
   assert.deepEqual(flights(run), ["", "", "2", "2,3", "2", "2", "", "", ""]);
   assert.deepEqual(
     { ...run.messages.get(2) },
-    { number: 2, from: "S1", to: "S2", label: "MsgApp [2/4]", lane: "2", id: "m1", sent: 2 },
+    { number: 2, from: "S1", to: "S2", label: "MsgApp 2/4", lane: "2", id: "m1", sent: 2 },
   );
 });
 
-test("nodes stand as the events before said", () => {
+test("a frame shows the latest cards, in the order of the lanes", () => {
   const run = cluster();
   assert.equal(
     states(run, "3"),
     "follower follower follower follower follower down down follower follower",
   );
-  const { entries, first, commit } = run.moments[1].nodes.get("1");
-  assert.deepEqual([entries.map((e) => e.text), first, commit], [["3/t1", "4/t2"], 3, 3]);
-  assert.deepEqual(run.card(run.moments[8].nodes.get("2")), { name: "S2", note: "log not shown" });
+  const [before, after] = [5, 6].map((line) => stillFrame(new Notation(run), line).nodes);
+  assert.deepEqual(
+    after.map(({ name, note }) => `${name} ${note}`),
+    ["S1 commit 3", "S2 commit 4", "S3 commit 3"],
+  );
+  assert.deepEqual(after[1].log, [
+    ...before[1].log,
+    { term: 2, index: 4, isCommitted: true, isUnwritten: true },
+  ]);
   assert.deepEqual([...run.lostBetween(0, 8)], [3]);
   assert.equal(
     run.moments[8].nodes.get("1"),

@@ -10,15 +10,14 @@
 //   clients    {name, outcomes: [{letter, status, words}]}
 //   hasButtons whether the reader can crash and partition the nodes
 //
-// An entry of `log` is {letter, term, isCommitted}. It may have an `index`, and a `value` that is
-// shown instead of the term. `timer` is the share of the node's timeout that is left.
+// An entry of `log` is {letter, term, isCommitted, isUnwritten}. It may have an `index`, and a
+// `value` that is shown instead of the term. `timer` is the share of the timeout that is left.
 // A node with a snapshot has `compacted`, the snapshot's last index.
 // `disk` replaces `log` for a node that reports no state. Every text is escaped here.
 
 import { _, translated } from "../../../../drawing/language.js";
-import { badge, escape } from "../../../../drawing/shapes.js";
+import { TINTS, badge, escape } from "../../../../drawing/shapes.js";
 
-const TINTS = 6;
 const DISK_ROWS = 4;
 const LABEL_HEIGHT = "1.5rem";
 /** The power symbol marks a node that is down, because a cross marks a lost message. */
@@ -51,8 +50,8 @@ function links({ nodes: { length }, link }) {
 
 const chip = (kind, words) => `<span class="cluster-chip is-${kind}">${escape(words)}</span>`;
 
-function entry({ letter, term, value, isCommitted }) {
-  const kind = isCommitted ? "committed" : "entries";
+function entry({ letter, term, value, isCommitted, isUnwritten }) {
+  const kind = (isCommitted ? "committed" : "entries") + (isUnwritten ? " is-unwritten" : "");
   if (value !== undefined) return chip(`${kind} has-value`, value || "–");
   if (term === undefined) return chip(kind, letter);
   const tint = `style="--tint:var(--t${Math.abs(Number(term)) % TINTS})"`;
@@ -175,6 +174,9 @@ const MARKS = {
   entry: () => [entry({ letter: "A", term: 2 }), _("request A, term 2")],
   term: () => [entry({ term: 2 }), _("entry of term 2")],
   committedTerm: () => [entry({ term: 2, isCommitted: true }), _("committed")],
+  unwritten: () => [entry({ term: 2, isUnwritten: true }), _("not on disk yet")],
+  termAndIndex: () => [chip("ack", "2/11"), _("term/index")],
+  indexAndTerm: () => [chip("ack", "4/t2"), _("index 4, term 2")],
   storedValue: () => [chip("entries", "abc"), _("stored")],
   committedValue: () => [chip("committed", "abc"), _("committed")],
   emptyEntry: () => [chip("entries", "–"), _("a new leader's empty entry")],
