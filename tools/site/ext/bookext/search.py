@@ -44,6 +44,7 @@ SKIPPED_CLASSES = {
     *("answer", "hint", "solution", "for-teachers", "on-slide"),
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
 }
+PASSAGES = (nodes.paragraph, nodes.literal_block, nodes.row, nodes.definition_list_item)
 MAX_SUMMARY = 160  # characters of a symbol's comment
 
 
@@ -58,21 +59,27 @@ class SearchTerms(SphinxDirective):
         return []
 
 
-def _fragments(node: nodes.Node) -> Iterator[str]:
+def _fragments(node: nodes.Node, in_passage: bool = False) -> Iterator[str]:
     if isinstance(node, nodes.Text):
-        yield node.astext()
+        yield node.astext().replace("\n", " ")
         return
     classes = {*node["classes"], *node.get("attrs", {}).get("class", "").split()}
     if isinstance(node, SKIPPED) or classes & SKIPPED_CLASSES:
         return
+    has_text = any(isinstance(child, nodes.Text) for child in node.children)
+    is_passage = has_text or isinstance(node, PASSAGES) or "question" in classes
     for child in node.children:
-        yield from _fragments(child)
-    if not isinstance(node, nodes.Inline):
+        yield from _fragments(child, in_passage or is_passage)
+    if not in_passage:
+        yield "\n"
+    elif not isinstance(node, nodes.Inline):
         yield " · " if isinstance(node, nodes.entry) else " "
 
 
 def _text(children: list[nodes.Node]) -> str:
-    return " ".join("".join(part for child in children for part in _fragments(child)).split())
+    """Returns one line for each passage. A result quotes one passage, and its link leads there."""
+    lines = "".join(part for child in children for part in _fragments(child)).split("\n")
+    return "\n".join(" ".join(line.split()) for line in lines if line.strip())
 
 
 def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
