@@ -296,7 +296,7 @@ later("search lists the chapter, then the glossary, then the API reference", asy
     .evaluateAll((links) => links.map((link) => link.getAttribute("href")).join(" "));
   await close();
   const wanted =
-    /^chapters\/majorities.html docs\/glossary.html#term-majority docs\/reference\/api/;
+    /^chapters\/majorities.html\S* docs\/glossary.html#term-majority docs\/reference\/api/;
   return wanted.test(firsts) ? complaints.join("; ") : `the lists start with ${firsts}`;
 });
 
@@ -310,6 +310,18 @@ later("search follows typing and updates the address", async () => {
   const address = page.url();
   await close();
   return address.endsWith("?q=tombstone") ? "" : `the address is ${address}`;
+});
+
+later("a search result leads to its passage, marked and unfolded", async () => {
+  const { page, close } = await open("search.html?q=voter+grant+repeated+request+already+voted");
+  await page.locator("#search-results li > a[href$='#self-check']").first().click();
+  await page.waitForFunction(() => {
+    const box = document.querySelector("details[open].search-passage")?.getBoundingClientRect();
+    return document.readyState === "complete" && box?.top > 0 && box.bottom < innerHeight;
+  });
+  const text = await page.locator(".search-passage").innerText();
+  await close();
+  return text.includes("repeated request") ? "" : `the marked passage is ${text}`;
 });
 
 later("404 at any depth", async () => {

@@ -9,6 +9,7 @@ import test from "node:test";
 import { searchOf } from "./engine.mjs";
 
 const REQUIRED_SHARE = 0.9;
+const ANSWERED_SHARE = 0.65;
 const { BOOK_QUERIES } = process.env;
 const file = BOOK_QUERIES || new URL("queries.json", import.meta.url);
 const sets = JSON.parse(readFileSync(file, "utf8"));
@@ -29,6 +30,21 @@ for (const [name, queries] of Object.entries(sets))
     for (const line of [`${total - misses.length} of ${total}`, ...misses]) t.diagnostic(line);
     assert.ok(total - misses.length >= REQUIRED_SHARE * total, misses.join("\n"));
   });
+
+test("a question finds a section that answers it among the first three results", (t) => {
+  const table = readFileSync(new URL("questions.tsv", import.meta.url), "utf8");
+  const rows = table.trim().split("\n").slice(1);
+  const misses = rows.flatMap((row) => {
+    const [english, chinese, places] = row.split("\t");
+    const query = BOOK_QUERIES ? chinese : english;
+    const isAnswer = ({ record, anchor = "" }) =>
+      places.split(" ").includes(`${record.url}#${anchor}`);
+    return engine.search(query).pages.slice(0, 3).some(isAnswer) ? [] : [query];
+  });
+  const answered = rows.length - misses.length;
+  for (const line of [`${answered} of ${rows.length}`, ...misses]) t.diagnostic(line);
+  assert.ok(answered >= ANSWERED_SHARE * rows.length, misses.join("\n"));
+});
 
 const skip = Boolean(BOOK_QUERIES) && "an edition has no API reference";
 test("a method has a result in the API reference, and its parameter has none", { skip }, () => {

@@ -7,6 +7,7 @@ const SCRIPTS = [
   "search/words",
   "search/query",
   "search/names",
+  "search/sections",
   "search/ranking",
 ];
 const run = (file) => runInThisContext(readFileSync(file, "utf8"), { filename: String(file) });

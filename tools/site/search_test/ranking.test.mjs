@@ -123,11 +123,41 @@ test("a typing mistake in an ending is repaired", () => {
   assert.equal(found("linearizabilty", records)[0], "it");
 });
 
-test("a result quotes the exercises only if no other section has the query", () => {
-  const sections = [
-    { anchor: "how", text: "nextIndex" },
-    { anchor: "exercises", text: "nextIndex nextIndex quiz" },
-  ];
-  assert.deepEqual(SiteSearch.quotable({ sections }, ["next", "index"]), [sections[0]]);
-  assert.deepEqual(SiteSearch.quotable({ sections }, ["quiz"]), sections);
+/** Searches one chapter, whose sections are given as {anchor: text}. */
+function hitsIn(texts, query) {
+  const sections = Object.entries(texts).map(([anchor, text]) => ({ anchor, heading: "", text }));
+  const records = [{ ...page("it", {}), sections }];
+  return new SiteSearch({ records, synonyms: [] }).search(query).pages;
+}
+
+test("the exercises come after a section that explains the query", () => {
+  const texts = { exercises: "nextIndex nextIndex quiz", how: "nextIndex" };
+  assert.equal(hitsIn(texts, "nextIndex")[0].anchor, "how");
+  assert.equal(hitsIn(texts, "quiz")[0].anchor, "exercises");
+});
+
+test("a rare word decides the section and the passage", () => {
+  const common = "The database file grows.";
+  const texts = { a: common, b: common, c: common, limit: `${common}\nStay below 8 GB.` };
+  const [{ anchor, passage }] = hitsIn(texts, "Why should a database file have 8GB?");
+  assert.deepEqual([anchor, passage], ["limit", "Stay below 8 GB."]);
+});
+
+test("words in one passage rank higher than the same words in two", () => {
+  const texts = { apart: "lease x\nclock y", together: "lease x clock\ny" };
+  assert.equal(hitsIn(texts, "clock lease")[0].anchor, "together");
+});
+
+test("a stop word inside a name counts", () => {
+  const texts = { verb: "voted for, voted for", name: "Clear votedFor." };
+  assert.equal(hitsIn(texts, "votedFor")[0].anchor, "name");
+});
+
+test("a quotation inside a question is required of each section", () => {
+  const texts = { apart: "lease clock drift step back down", phrase: "must step down" };
+  for (const query of ['lease clock "must step down"', "lease clock “step down”"])
+    assert.deepEqual(
+      hitsIn(texts, query).map(({ anchor }) => anchor),
+      ["phrase"],
+    );
 });

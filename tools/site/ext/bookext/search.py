@@ -45,6 +45,8 @@ SKIPPED_CLASSES = {
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
 }
 PASSAGES = (nodes.paragraph, nodes.literal_block, nodes.row, nodes.definition_list_item)
+# The pages outside the chapters that teach Raft.
+LESSONS = ("docs/what-raft-is-for", "docs/alternatives", "docs/evening/")
 MAX_SUMMARY = 160  # characters of a symbol's comment
 
 
@@ -99,6 +101,8 @@ def _page(docname: str, title: str, url: str, doctree: nodes.document) -> Record
         terms = [term for box in doctree.findall(nodes.container) for term in box.get("terms", ())]
         label = _("chapter {number}", number=chapter.number)
         return record | {"kind": "chapter", "terms": terms, "label": label}
+    if docname.startswith(LESSONS):
+        return record | {"kind": "lesson"}
     return record | {"kind": "header"} if docname.startswith(f"{GENERATED}/") else record
 
 
@@ -208,6 +212,7 @@ def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
 def setup(app: Sphinx) -> None:
     app.add_directive("search-terms", SearchTerms)
     app.add_css_file("search.css")
+    app.add_js_file("search/landing.js", defer="defer")
     app.connect("builder-inited", _disable_sphinx_search)
     app.connect("doctree-resolved", _store)
     app.connect("html-collect-pages", _search_page)

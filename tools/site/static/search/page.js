@@ -4,7 +4,7 @@
 
   const { PIECE, tokens } = globalThis.SearchWords;
   const SHOWN = 5; // results of a group that are listed before its fold
-  const MAX_RESULTS = 40; // of a group
+  const QUOTED = 80; // characters of a passage by which landing.js finds it
   const SNIPPET = { before: 60, length: 220 }; // characters
   const TYPING_PAUSE_MS = 200;
 
@@ -39,29 +39,21 @@
     return found;
   }
 
-  /** The match after which the most different words of the query follow within one snippet. */
-  function densest(found) {
-    let best = { start: 0, words: 0 };
-    found.forEach(({ start }, i) => {
+  /** The match after which the most and the rarest words of the query follow closely. */
+  function densest(text, wanted) {
+    let best = { start: 0, score: 0 };
+    matches(text, wanted).forEach(({ start }, i, found) => {
       const near = found.slice(i, i + 8).filter(({ end }) => end < start + SNIPPET.before);
-      const words = new Set(near.flatMap(({ matched }) => matched)).size;
-      if (words > best.words) best = { start, words };
+      const words = new Set(near.flatMap(({ matched }) => matched));
+      const score = wanted.reduce((sum, word, rank) => sum + words.has(word) / (rank + 1), 0);
+      if (score > best.score) best = { start, score };
     });
     return best;
   }
 
-  function bestSection(sections, wanted) {
-    const scored = sections.map((section) => {
-      const found = matches(section.text, wanted);
-      const { start, words } = densest(found);
-      const inHeading = densest(matches(section.heading, wanted)).words;
-      return { section, start, score: words + inHeading + found.length / (found.length + 5) };
-    });
-    return scored.reduce((best, each) => (each.score > best.score ? each : best));
-  }
-
-  function snippet(text, start, wanted) {
-    const lead = Math.max(0, start - SNIPPET.before);
+  function snippet(text, wanted) {
+    const { start } = densest(text, wanted);
+    const lead = Math.max(0, Math.min(start - SNIPPET.before, text.length - SNIPPET.length));
     const from = lead && Math.min(start, text.indexOf(" ", lead) + 1 || lead);
     let shown = text.slice(from, from + SNIPPET.length);
     if (from + SNIPPET.length < text.length) shown = `${shown.replace(/ \w*$/, "")} …`;
@@ -75,33 +67,25 @@
     return element("p", {}, ...parts, shown.slice(done));
   }
 
-  function item({ record, anchor, tokens: wanted }) {
+  function item({ record, anchor, heading, passage, tokens: wanted, isTitle }, groupName) {
     const title = record.kind === "symbol" ? element("code", {}, record.title) : record.title;
-    const href = anchor ? `${record.url}#${anchor}` : record.url;
+    let href = record.url;
+    if (groupName === "pages" && passage && !isTitle)
+      href += `?${new URLSearchParams({ passage: passage.slice(0, QUOTED) })}`;
+    if (anchor) href += `#${anchor}`;
     const created = element("li", {}, element("a", { href }, title));
     if (record.label)
       created.append(" ", element("span", { className: "search-label" }, record.label));
-    if (!record.sections?.length) return created;
-    // If the title already matches, the page's opening says more than a passage from its middle.
-    const isAbout = wanted.every((token) => tokens(record.title).includes(token));
-    const named = record.sections.filter((section) => anchor && section.anchor === anchor);
-    const { section, start } =
-      isAbout && !anchor
-        ? { section: record.sections[0], start: 0 }
-        : bestSection(
-            named.length ? named : globalThis.SiteSearch.quotable(record, wanted),
-            wanted,
-          );
-    if (section.anchor) {
-      const link = element("a", { href: `${record.url}#${section.anchor}` }, section.heading);
-      created.append(element("p", { className: "search-section" }, link));
-    }
-    created.append(snippet(section.text, start, wanted));
+    if (heading)
+      created.append(
+        element("p", { className: "search-section" }, element("a", { href }, heading)),
+      );
+    if (passage) created.append(snippet(passage, wanted));
     return created;
   }
 
   function group(name, hits) {
-    const list = (some) => element("ul", {}, ...some.map(item));
+    const list = (some) => element("ul", {}, ...some.map((hit) => item(hit, name)));
     const created = element(
       "section",
       {},
@@ -123,9 +107,7 @@
     summary.textContent = "";
     if (!query.trim()) return;
     engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX);
-    const groups = Object.entries(engine.search(query))
-      .map(([name, hits]) => [name, hits.slice(0, MAX_RESULTS)])
-      .filter(([, hits]) => hits.length);
+    const groups = Object.entries(engine.search(query)).filter(([, hits]) => hits.length);
     const count = groups.reduce((sum, [, hits]) => sum + hits.length, 0);
     summary.textContent = count ? texts.found.replace("{count}", count) : texts.nothing;
     results.append(...groups.map(([name, hits]) => group(name, hits)));

@@ -8,6 +8,15 @@
   const LOOSE_WEIGHT = 0.9; // of a variant that omits tokens
   const MAX_VARIANTS = 32;
   const MIN_PART = 3; // letters in each half of a word that is split in two
+  // Words that make a sentence a question, but are absent from its answer.
+  const FILLER = new RegExp(
+    `^(${`should would could must may might have has had been being did were am \\w+n['’]t
+      happens? exactly actually really just ever so some any about than but me them they
+      differences? between please question explain purpose means?`.replace(/\s+/g, "|")})$`,
+    "i",
+  );
+  const HAN_FILLER =
+    /有什么区别|区别|会?发生什么|会?怎么?样|是不是|会不会|能不能|是否|为何|为啥|哪些|请问|这么|需要|可以|一个|已经|呢/g;
 
   /** Returns `list` with the first occurrence of `from` replaced by `to`, or null without one. */
   function replaced(list, from, to) {
@@ -24,6 +33,14 @@
       return [swapped, ...["", ...middles].map((middle) => head + middle + tail)];
     });
 
+  function withoutFiller(query) {
+    if (/["“]/.test(query)) return query; // a quotation needs all its words
+    const rest = query
+      .replace(/[A-Za-z'’]+/g, (word) => (FILLER.test(word) ? " " : word))
+      .replace(HAN_FILLER, " ");
+    return tokens(rest).length ? rest : query;
+  }
+
   class QueryReader {
     /**
      * `vocabulary` counts each token of the site, `synonyms` is a list of groups of phrases,
@@ -39,7 +56,8 @@
 
     variants(typed) {
       const rest = typed.replace(/\betcd\b/gi, ""); // in "etcd 源码解析", only stop words
-      const query = tokens(typed).join() === "etcd" && tokens(rest).length ? rest : typed;
+      const whole = tokens(typed).join() === "etcd" && tokens(rest).length ? rest : typed;
+      const query = withoutFiller(whole);
       const found = new Map();
       const add = (list, weight) => {
         if (list?.length && !found.has(list.join(" ")))

@@ -1,18 +1,27 @@
-// Ranks the records of searchindex.js, which bookext/search.py writes. MiniSearch finds the records
-// and scores their single words (BM25). This file adds a score for the query as a phrase.
+// Ranks the sections of the records in searchindex.js, which bookext/search.py writes. A section's
+// own score comes from sections.js. This file adds the score of the section's page.
 (() => {
   "use strict";
 
-  const { MiniSearch, NameSearch, QueryReader } = globalThis;
-  const { HAN, tokens } = globalThis.SearchWords;
+  const { NameSearch, QueryReader } = globalThis;
+  const { SectionIndex, sectionsOf } = globalThis.SearchSections;
+  const { HAN, spaced, tokens } = globalThis.SearchWords;
 
   // Each group has its own index and its own list of results.
   const GROUPS = {
-    pages: ["chapter", "manual", "doc"],
+    pages: ["chapter", "lesson", "manual", "doc"],
     glossary: ["term"],
     api: ["header", "symbol"],
   };
-  const KIND_WEIGHT = { chapter: 1, manual: 0.9, doc: 0.4, term: 1, header: 0.7, symbol: 1 };
+  const KIND_WEIGHT = {
+    chapter: 1,
+    lesson: 0.6,
+    manual: 0.9,
+    doc: 0.4,
+    term: 1,
+    header: 0.7,
+    symbol: 1,
+  };
   // A phrase that occurs n times in a field scores weight * n / (n + half).
   const FIELDS = {
     title: { weight: 6, half: 0 },
@@ -21,38 +30,49 @@
     headings: { weight: 3, half: 1 },
     text: { weight: 7, half: 12 },
   };
-  const BOOST = { title: 2, terms: 2, defined: 1, headings: 1.2, text: 1.5 };
+  const NAMING_FIELDS = ["title", "terms", "headings"]; // also count for single words
   const EXACT_WEIGHT = 3; // the query is a whole term, or a whole part of the title
   const SUBJECT_WEIGHT = 3; // the query is the part of the title before its colon
   const WORDS_WEIGHT = 4; // of the best BM25 score
   const PAIR_WEIGHT = 0.4; // of two adjacent words of a longer query
   const TASK_WEIGHT = 20; // the query has the words of a manual's term or heading, in any order
   const MIN_SIMILARITY = 0.4; // the share of their words that a query and a task have in common
-  const REVIEW = /^(exercises|self-check|references)$/; // sections that explain nothing
+  const SECTION_WEIGHT = { chapter: 1, lesson: 1.1, manual: 0.85, doc: 0.6 };
+  const ANCHOR_WEIGHTS = [
+    [/^(map|prove-it|summary|exercises|references|sources)$/, 0.5], // only name or repeat things
+    [/^(the-problem|what-it-does-not-guarantee|symptoms)$/, 1.1], // can be read without the code
+  ];
+  const PAGE_WEIGHT = 0.35; // of the best page's score, relative to the best section's
+  const MAX_PER_PAGE = 3; // sections
+  const MAX_TOPIC_WORDS = 3; // a longer query is a question
+  const MIN_TASK_SCORE = 8; // a question with this score is an operator's task
   const CUTOFF = 0.04; // results below this share of the best score are dropped
+  const MAX_RESULTS = 40; // of a group
   const MAX_EXACT = 5; // chapters that an exact name moves to the front
-  const MIN_PREFIX = 5; // letters
 
-  /** Tokens as one string in which a phrase can be counted. */
-  const spaced = (list) => ` ${list.join(" ")} `;
   const normalized = (texts) => texts.map((text) => spaced(tokens(text))).join("|");
 
   /** The words and the single Chinese characters of some tokens. */
   const units = (list) => new Set(list.flatMap((token) => (HAN.test(token) ? [...token] : token)));
 
-  function prepared(record, id, glossary) {
-    const { kind, title, label, terms = [], sections = [] } = record;
+  /** Counts two Chinese characters as a word. */
+  const wordCount = (list) =>
+    [...units(list)].reduce((sum, unit) => sum + (HAN.test(unit) ? 0.5 : 1), 0);
+
+  function prepared(record, glossary) {
+    const { kind, title, label, terms = [] } = record;
+    const sections = sectionsOf(record);
     const defined = glossary
       .filter((entry) => entry.chapter === record.url)
       .flatMap((entry) => [entry.title, ...entry.terms]);
     const names = [title, ...title.split(/::|[:,] | and |[：、与]/), ...terms, ...defined];
-    const texts = sections.map((section) => section.text);
-    const headings = sections.map((section) => section.heading);
+    const headings = sections.map(({ source }) => source.heading);
     const topics = headings.flatMap((heading) => [heading, heading.split(/ and |与/)[0]]);
     const tasks = kind === "manual" ? [title, ...terms, ...topics] : [];
-    return {
-      id,
+    if (kind === "symbol") sections[0].text += normalized([label]); // the label is its header
+    const entry = {
       record,
+      sections,
       tasks: tasks.map((task) => units(tokens(task))),
       names: new Set(names.map((name) => spaced(tokens(name)))),
       subject: spaced(tokens(title.split(/: |：/)[0])),
@@ -60,8 +80,11 @@
       terms: normalized(terms),
       defined: normalized(defined),
       headings: normalized(headings),
-      text: normalized(kind === "symbol" ? [...texts, label] : texts), // the label is its header
+      text: sections.map(({ text }) => text).join("|"),
     };
+    for (const section of sections) Object.assign(section, { entry, title: entry.title });
+    sections[0].title += entry.terms + entry.defined;
+    return entry;
   }
 
   function occurrences(text, phrase) {
@@ -103,43 +126,103 @@
     return TASK_WEIGHT * Math.max(least, ...scores);
   }
 
-  function indexOf(entries, vocabulary) {
-    const index = new MiniSearch({
-      fields: Object.keys(FIELDS),
-      tokenize: (text) => text.match(/[^ |]+/g) ?? [],
-      processTerm: (token) => (vocabulary.set(token, (vocabulary.get(token) ?? 0) + 1), token),
-      searchOptions: { processTerm: (token) => token, boost: BOOST },
-    });
-    index.addAll(entries);
-    return index;
+  /** Keeps the `limit` best items for each key, and returns those items with the best first. */
+  function bestOf(items, keyOf, limit = 1) {
+    const counts = new Map();
+    const count = (key) => counts.set(key, (counts.get(key) ?? 0) + 1).get(key);
+    return items
+      .filter(({ score }) => score > 0)
+      .sort((a, b) => b.score - a.score)
+      .filter((item) => count(keyOf(item)) <= limit);
   }
 
-  const isPrefix = (token) => token.length >= MIN_PREFIX || /^[^\w]$/.test(token);
+  /** With `partial`, a record may lack fewer than half of the words, and then scores lower. */
+  function scoreRecords(index, { tokens: list, weight }, partial) {
+    const wanted = new Set(list);
+    const found = new Map();
+    for (const token of wanted) {
+      const [sums, rarity] = [new Map(), index.rarity(token)];
+      for (const { section, score } of index.with(token))
+        sums.set(section.entry, (sums.get(section.entry) ?? 0) + score);
+      for (const [entry, score] of sums) {
+        const { count = 0, sum = 0 } = found.get(entry) ?? {};
+        // The logarithm keeps a word that is in every section from outweighing the other words.
+        const used = Math.log1p(score / rarity);
+        const named = NAMING_FIELDS.filter((field) =>
+          entry[field].includes(spaced([token])),
+        ).length;
+        found.set(entry, { count: count + 1, sum: sum + rarity * (used + named) });
+      }
+    }
+    const best = Math.max(...[...found.values()].map(({ sum }) => sum));
+    return [...found].map(([entry, { count, sum }]) => {
+      const task = taskScore(entry, list);
+      let score = task;
+      if (partial ? count > wanted.size / 2 : count === wanted.size) {
+        const words = (WORDS_WEIGHT * sum) / best;
+        const coverage = (count / wanted.size) ** 2;
+        score += (words + phraseScore(entry, list) + pairScore(entry, list)) * coverage;
+      }
+      return { entry, task, tokens: list, score: score * weight * KIND_WEIGHT[entry.record.kind] };
+    });
+  }
+
+  function sectionWeight({ entry, source: { anchor } }) {
+    const [, weight = 1] = ANCHOR_WEIGHTS.find(([pattern]) => pattern.test(anchor)) ?? [];
+    return weight * SECTION_WEIGHT[entry.record.kind];
+  }
+
+  /** Sorts the scored sections, after adding a share of their pages' scores. */
+  function rankSections(hits, pages) {
+    const shares = new Map(pages.map(({ entry, score }) => [entry, score / pages[0].score]));
+    for (const hit of hits) hit.score *= sectionWeight(hit.section);
+    const best = Math.max(...hits.map(({ score }) => score));
+    for (const hit of hits)
+      hit.score = hit.score / best + PAGE_WEIGHT * (shares.get(hit.section.entry) ?? 0);
+    const pageOf = ({ section }) => section.entry;
+    if (pages[0]?.tokens.length !== 1) return bestOf(hits, pageOf, MAX_PER_PAGE);
+    // One word says little about which section is meant, so each page is listed once.
+    const firsts = bestOf(hits, pageOf).map((hit) => ({ ...hit, score: shares.get(pageOf(hit)) }));
+    return bestOf(firsts, pageOf);
+  }
+
+  /**
+   * A short query names a topic, and an operator's task names a page of the manual, so the best
+   * page comes first. If its title has the whole query, the result is the page's opening.
+   */
+  function withTopicFirst(page, hits) {
+    const best = hits.find(({ section }) => section.entry === page?.entry);
+    if (!best || (wordCount(page.tokens) > MAX_TOPIC_WORDS && page.task < MIN_TASK_SCORE))
+      return hits;
+    const isTitle = page.entry.title.includes(spaced(page.tokens));
+    return [isTitle ? { ...page, section: page.entry.sections[0], isTitle } : best, ...hits];
+  }
+
+  function described(index, { section, anchor = section.source.anchor, tokens: list, isTitle }) {
+    const { heading, text } = section.source;
+    const passage = text.split("\n")[index.bestPassage(section, list).line];
+    const sorted = [...list].sort((a, b) => index.rarity(b) - index.rarity(a));
+    return { record: section.entry.record, anchor, heading, passage, tokens: sorted, isTitle };
+  }
 
   class SiteSearch {
     constructor({ records, synonyms, names = [] }) {
       this.names = new NameSearch(names);
       const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
-      this.entries = records.map((record, id) => prepared(record, id, glossary));
+      this.entries = records.map((record) => prepared(record, glossary));
       this.indexes = Object.entries(GROUPS).map(([group, kinds]) => {
         const entries = this.entries.filter(({ record }) => kinds.includes(record.kind));
-        return [group, indexOf(entries, vocabulary)];
+        const sections = entries.flatMap((entry) => entry.sections);
+        return [group, new SectionIndex(sections, vocabulary)];
       });
       this.reader = new QueryReader(vocabulary, synonyms, (token) => this.suggest(token));
-    }
-
-    /** The sections of a record from which a result may quote for these tokens. */
-    static quotable({ sections }, list) {
-      const explaining = sections.filter(({ anchor }) => !REVIEW.test(anchor));
-      const isMentioned = ({ text }) => normalized([text]).includes(spaced(list));
-      return explaining.some(isMentioned) || !sections.some(isMentioned) ? explaining : sections;
     }
 
     suggest(token) {
       if (!/^[a-z]{3,}$/.test(token)) return undefined;
       for (const options of [{ prefix: true }, { fuzzy: token.length > 4 ? 0.2 : false }])
-        for (const [, index] of this.indexes) {
+        for (const [, { index }] of this.indexes) {
           const [best] = index.search(token, options);
           if (best) return best.terms[0];
         }
@@ -147,68 +230,59 @@
     }
 
     /**
-     * Returns {pages, glossary, api}, each a list of {record, score, tokens}, the best first.
-     * `tokens` is the variant of the query that matched. Words in double quotes must be adjacent.
+     * Returns {pages, glossary, api}, each a list of {record, anchor, heading, passage, tokens},
+     * the best first. `tokens` are those of the variant that matched, the rarest first, and
+     * `passage` is the text that matches them best. Words in double quotes must be adjacent.
      */
     search(query) {
       const variants = this.reader.variants(query);
-      const quoted = [...query.matchAll(/"([^"]+)"/g)].map(([, text]) => spaced(tokens(text)));
-      const hasQuoted = (entry) =>
-        quoted.every((phrase) => Object.keys(FIELDS).some((name) => entry[name].includes(phrase)));
+      const quoted = [...query.matchAll(/["“]([^"“”]+)["”]/g)].map(([, text]) =>
+        normalized([text]),
+      );
+      const hasQuoted = ({ section: { title, heading, text } }) =>
+        quoted.every((phrase) => [title, heading, text].some((field) => field.includes(phrase)));
       const groups = this.indexes.map(([group, index]) => {
-        const best = new Map();
-        for (const variant of variants)
-          for (const hit of this.hits(index, variant, group === "pages"))
-            if (hasQuoted(hit.entry) && hit.score > (best.get(hit.entry)?.score ?? 0))
-              best.set(hit.entry, { record: hit.entry.record, score: hit.score, ...variant });
-        const ranked = [...best.values()].sort((a, b) => b.score - a.score);
-        return [group, ranked.filter(({ score }) => score >= CUTOFF * ranked[0].score)];
+        const isPages = group === "pages";
+        const scored = variants.flatMap((variant) => scoreRecords(index, variant, isPages));
+        const records = bestOf(scored, ({ entry }) => entry);
+        const found = isPages
+          ? rankSections(index.scored(variants).filter(hasQuoted), records)
+          : records.map((hit) => ({ ...hit, section: hit.entry.sections[0] })).filter(hasQuoted);
+        let hits = found.filter(({ score }) => score >= CUTOFF * found[0].score);
+        if (isPages) hits = this.withExactFirst(query, withTopicFirst(records[0], hits));
+        return [group, hits.slice(0, MAX_RESULTS).map((hit) => described(index, hit))];
       });
-      const results = Object.fromEntries(groups);
-      return { ...results, pages: this.withExactFirst(query, results.pages) };
+      return Object.fromEntries(groups);
     }
 
     /**
-     * Moves the chapters that explain an exact name or a pasted message to the front, each with the
-     * `anchor` of its section. A chapter stays first if the query is its subject: a part of
-     * its title, or an ordinary word among its terms that it also uses as a name.
+     * Moves the sections that explain an exact name or a pasted message to the front. A chapter
+     * stays first if the query is its subject: a part of its title, or an ordinary word among its
+     * terms that it also uses as a name.
      */
     withExactFirst(query, hits) {
       const exact = new Map();
       for (const [url, anchor] of this.names.places(query).map((address) => address.split("#"))) {
-        const { record } = this.entries.find((entry) => entry.record.url === url);
-        if (!exact.has(record)) exact.set(record, { record, anchor, tokens: tokens(query) });
+        const entry = this.entries.find(({ record }) => record.url === url);
+        const section = entry.sections.find(({ source }) => source.anchor === anchor);
+        if (!exact.has(entry))
+          exact.set(entry, {
+            section: section ?? entry.sections[0],
+            anchor,
+            tokens: tokens(query),
+          });
       }
-      const top = this.entries.find(({ record }) => record === hits[0]?.record);
+      const top = hits[0]?.section.entry;
       const phrase = spaced(tokens(query));
       const isSubject =
         !query.trim().startsWith("-") &&
         top?.names.has(phrase) &&
-        (top.title.includes(phrase) || (/^[a-z ]+$/.test(query.trim()) && exact.has(top.record)));
-      const first = isSubject ? [exact.get(top.record) ?? hits[0]] : [];
+        (top.title.includes(phrase) || (/^[a-z ]+$/.test(query.trim()) && exact.has(top)));
+      const first = isSubject ? [exact.get(top) ?? hits[0]] : [];
       const all = [...first, ...[...exact.values()].slice(0, MAX_EXACT), ...hits];
-      return all.filter((hit, at) => all.findIndex(({ record }) => record === hit.record) === at);
-    }
-
-    /** With `partial`, a record may lack fewer than half of the words, and then scores lower. */
-    hits(index, { tokens: list, weight }, partial) {
-      const wanted = new Set(list).size;
-      const found = index.search(list.join(" "), {
-        prefix: isPrefix,
-        combineWith: partial ? "OR" : "AND",
-      });
-      const hasMost = (hit) => hit.queryTerms.length > wanted / 2;
-      const best = found.find(hasMost)?.score;
-      return found.map((hit) => {
-        const entry = this.entries[hit.id];
-        let score = taskScore(entry, list);
-        if (hasMost(hit)) {
-          const words = (WORDS_WEIGHT * hit.score) / best;
-          const coverage = (hit.queryTerms.length / wanted) ** 2;
-          score += (words + phraseScore(entry, list) + pairScore(entry, list)) * coverage;
-        }
-        return { entry, score: score * weight * KIND_WEIGHT[entry.record.kind] };
-      });
+      return all.filter(
+        (hit, at) => all.findIndex(({ section }) => section === hit.section) === at,
+      );
     }
   }
 

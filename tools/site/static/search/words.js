@@ -3,7 +3,8 @@
 (() => {
   "use strict";
 
-  const PIECE = /[\u3400-\u9fff]+|[A-Za-z0-9]+/g;
+  // A number ends before its unit, so that "8GB" equals "8 GB".
+  const PIECE = /[\u3400-\u9fff]+|\d+(?=(?:[KMGkmg]i?[Bb]|ms)\b)|[A-Za-z0-9]+/g;
   const HAN = /^[\u3400-\u9fff]/;
   // Splits "ReadIndex" and "HashKVRequest", but neither "gRPC" nor "TTLs".
   const CAMEL_CASE_PART = /^[a-z][A-Z]+(?![a-z])|[A-Z]+s?(?![a-z])\d*|[A-Z]?[a-z0-9]+/g;
@@ -37,7 +38,9 @@
     if (HAN.test(piece)) return hanRuns(piece).flatMap(pairs);
     if (!cache.has(piece)) {
       const parts = (piece.match(CAMEL_CASE_PART) ?? []).map((part) => part.toLowerCase());
-      cache.set(piece, parts.filter((part) => !STOP_WORDS.has(part)).map(stem));
+      // A stop word inside a name stays, because "votedFor" is more specific than "voted".
+      const kept = parts.filter((part) => parts.length > 1 || !STOP_WORDS.has(part));
+      cache.set(piece, kept.map(stem));
     }
     return cache.get(piece);
   }
@@ -63,5 +66,8 @@
         .map(([piece, parts]) => [stem(piece.toLowerCase()), parts]),
     );
 
-  globalThis.SearchWords = { HAN, PIECE, compounds, hanRuns, pieces, stem, tokens };
+  /** Tokens as one string in which a phrase can be counted. */
+  const spaced = (list) => ` ${list.join(" ")} `;
+
+  globalThis.SearchWords = { HAN, PIECE, compounds, hanRuns, pieces, spaced, stem, tokens };
 })();

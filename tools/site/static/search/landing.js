@@ -1,0 +1,43 @@
+// Marks, unfolds and shows the passage that a search result has quoted. The result's address has
+// the passage's first words in ?passage=, and its section in the fragment.
+(() => {
+  "use strict";
+
+  const BLOCKS = "p, pre, li, tr, dt, dd, dl, figcaption, summary, details, div";
+  const MIN_LETTERS = 12; // of a shortened quotation
+  const SETTLING_MS = 3000;
+  const letters = (text) => text.replace(/\P{L}/gu, ""); // a listing's text also has line numbers
+
+  /** Returns the innermost block with the text, or with its beginning if the page has changed. */
+  function find(section, text) {
+    const all = [...section.querySelectorAll(BLOCKS)].filter((block) =>
+      letters(block.textContent).includes(text),
+    );
+    const starting = all.filter((block) => letters(block.textContent).startsWith(text));
+    const blocks = starting.length ? starting : all;
+    const found = blocks.find((block, at) => !block.contains(blocks[at + 1]));
+    const half = text.slice(0, text.length / 2);
+    return found ?? (half.length >= MIN_LETTERS ? find(section, half) : null);
+  }
+
+  const wanted = letters(new URLSearchParams(location.search).get("passage") ?? "");
+  if (!wanted) return;
+  const section = document.getElementById(location.hash.slice(1))?.closest("section");
+  const block = find(section ?? document.querySelector("article"), wanted);
+  if (!block) return;
+  const passage = block.closest("details.question") ?? block;
+  passage.classList.add("search-passage");
+  for (let parent = passage; parent; parent = parent.parentElement) {
+    if (parent.matches("details")) parent.open = true;
+    if (parent.matches("aside.margin")) parent.querySelector(".aside-box").checked = true;
+  }
+
+  // After Back or a reload, the browser restores the reader's own position.
+  if (performance.getEntriesByType("navigation")[0]?.type !== "navigate") return;
+  // Fonts and players move the passage while they load, so follow it until the reader takes over.
+  const follower = new ResizeObserver(() => passage.scrollIntoView());
+  follower.observe(document.querySelector("article"));
+  for (const event of ["wheel", "pointerdown", "keydown"])
+    addEventListener(event, () => follower.disconnect(), { once: true, capture: true });
+  addEventListener("load", () => setTimeout(() => follower.disconnect(), SETTLING_MS));
+})();
