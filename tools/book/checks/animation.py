@@ -29,6 +29,7 @@ def checks() -> list[Check]:
             (
                 *("tools/raftcheck/page", "tools/book/wasm", "tools/site/static", *PLAYER),
                 *("tools/site/pages_test", "diagrams/traces", "exercises/evening", *PACKAGES),
+                "diagrams/lecture",
             ),
             quick=False,
             tools="tools",

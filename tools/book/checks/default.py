@@ -11,6 +11,7 @@ from book.checks import (
     diagnostics,
     evening,
     exercises,
+    lecture,
     pages,
     scenes,
     state_pictures,
@@ -82,6 +83,7 @@ def _other_checks(story: Story) -> list[Check]:
             for check in per_chapter
         ),
         *evening.checks(),
+        *lecture.checks(),
         _test(
             "coverage",
             "every changed line is on its chapter's page, and every break-it finds its line",

@@ -14,6 +14,7 @@ from book.exercises import model
 from weave import story
 from weave.pages import exercise_files, rst
 
+LECTURE = "docs/teaching/raft-in-80-minutes"  # the page of the lecture that opens every course
 DIRECTIVE = "minutes"
 TEACHERS_BLOCK = ".. for-teachers::"
 ROW = re.compile(r"(?P<minutes>[1-9]\d*) +(?P<words>\S.*)")
@@ -41,6 +42,12 @@ def timing(slug: str, root: Path = ROOT) -> Timing:
     """Returns the timing of a written chapter, or raises a Refusal that names its page."""
     page = story.load(root).chapter(slug).page
     return _read(slug, page, (root / page).read_text(encoding="utf-8"))
+
+
+def opening_lecture(root: Path = ROOT) -> list[int]:
+    """Returns the minutes of each slide of LECTURE."""
+    text = (root / f"{LECTURE}.rst").read_text(encoding="utf-8")
+    return list(map(int, re.findall(r"^ +:minutes: +(\d+)", text, re.MULTILINE)))
 
 
 def sections(rows: list[str], page: str) -> tuple[Section, ...]:

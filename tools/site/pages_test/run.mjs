@@ -19,6 +19,7 @@ import { checkFirstScreens } from "./first_screen.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
 import { checkGuide, checkSharedProgress } from "./guide.mjs";
+import { checkLecture } from "./lecture.mjs";
 import { hasProduct } from "./manifest.mjs";
 import { checkOffline } from "./offline.mjs";
 import { checkPlayer } from "./play.mjs";
@@ -262,6 +263,7 @@ async function checkStage() {
 }
 
 async function checkDecks() {
+  if (among("lecture")) await checkLecture({ check, open, browser, root });
   if (among("slides")) await checkSlides({ check, open }, chapters);
 }
 
@@ -276,6 +278,7 @@ async function checkWithoutServer() {
 async function checkEdition() {
   if (!wanted.includes("chinese")) return;
   await checkChinese({ check, open, axe, sideways, root });
+  await checkLecture({ check, open, browser, root }, "zh/");
   await checkSharedProgress({ check, browser, root });
   await checkTranslatedTerms({ check, browser, root });
 }

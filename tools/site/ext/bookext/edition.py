@@ -252,7 +252,8 @@ def add_edition_note(
         note += _("A line in the margin marks untranslated and outdated paragraphs.")
     note = f'<p class="edition-note" data-translated="{share}">{note}</p>'
     # On the front page, the note follows the animated cluster.
-    end = "</front-stage>" if "</front-stage>" in context["body"] else "</h1>"
+    has_cluster = pagename == app.config.root_doc and "</front-stage>" in context["body"]
+    end = "</front-stage>" if has_cluster else "</h1>"
     context["body"] = context["body"].replace(end, end + note, 1)
 
 

@@ -172,9 +172,11 @@ def page(
 ) -> None:
     if "<front-stage" not in context.get("body", ""):
         return
-    app.add_css_file("front-page.css", priority=900)
     app.add_css_file("play/animation/cluster.css")
     app.add_js_file(f"play/{FOLDER}/start.js", type="module")
+    if pagename != app.config.root_doc:
+        return
+    app.add_css_file("front-page.css", priority=900)
     home = Path(app.outdir, app.config.book_english, "_static", "play").resolve()
     early = [
         f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}">'

@@ -36,7 +36,12 @@ REVEAL = ("reveal.js", "reveal.css", "plugin/notes.js")
 SHEETS = ("fonts.css", "pygments.css", "weave.css", "walk.css", "picture.css", "reveal/reveal.css")
 SLIDE_SHEETS = ("slides/colours.css", "slides/slides.css", "slides/stage.css")
 SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/stage.js", "slides/slides.js")
-PLAYERS = {"<raft-scene": "play/start.js", "<cluster-run": "play/animation/start.js"}
+PLAYERS = {
+    "<raft-scene": "play/start.js",
+    "<cluster-run": "play/animation/start.js",
+    "<front-stage": "play/front/start.js",
+    "<lecture-run": "play/lecture/start.js",
+}
 WITH_DECK = re.compile(r"chapters/(.+)|docs/(what-raft-is-for|evening/.+)")
 LOCAL = re.compile(r'(<a [^>]*?href=")(?![a-z]+:)([^"#]*)')
 EXCERPT_COLOURS = re.compile(r"^body,\n.*?^}\n", re.DOTALL | re.MULTILINE)  # in book.css

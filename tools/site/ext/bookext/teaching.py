@@ -17,6 +17,7 @@ from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 
 ESTIMATED = N_("Estimated by the authors, not measured in a class.")
+COURSES = "docs/teaching/courses"  # its syllabi begin with the opening lecture
 
 
 class Minutes(SphinxDirective):
@@ -126,6 +127,11 @@ class Syllabus(SphinxDirective):
         group += nodes.thead("", _row(head))
         earlier: set[str] = set()
         body, columns = nodes.tbody(), []
+        if self.env.docname == COURSES:
+            base.note_files(self.env, f"{timings.LECTURE}.rst")
+            columns.append((sum(timings.opening_lecture()), 0, 0, 0))
+            subject = [self.paragraph(f"*Opening lecture:* :doc:`/{timings.LECTURE}`")]
+            body += _row(["0", subject, *map(_hours, columns[-1])])
         for number, (week, note) in enumerate(zip(weeks, notes), 1):
             columns.append((week.lecture, self.reading(week.row, earlier), week.lab, week.project))
             earlier.update(week.row.read)

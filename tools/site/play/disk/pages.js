@@ -6,6 +6,7 @@ const STARTS = {
   "raft-scene": () => import("../js/start.js"),
   "front-stage": () => import("../js/front/start.js"),
   "cluster-run": () => import("../js/animation/start.js"),
+  "lecture-run": () => import("../js/lecture/start.js"),
   "raft-figure": () => import("../js/figures/start.js"),
   "raft-exercise": () => import("../js/exercises/start.js"),
   "raft-recall": () => import("../js/evening/recall.js"),
