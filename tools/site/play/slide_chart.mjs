@@ -22,7 +22,18 @@ const COLUMN_COST = 0.09;
 const CUT_MESSAGE_COST = 0.2;
 
 /** A slide is short of height, so each kind of row gives up this much of its bottom margin. */
-const TRIM = { send: 6, call: 8, return: 8, park: 8, wake: 8, state: 10, handoff: 6, take: 6 };
+const TRIM = {
+  send: 6,
+  call: 8,
+  return: 8,
+  park: 8,
+  wake: 8,
+  state: 10,
+  crash: 10,
+  restart: 10,
+  handoff: 6,
+  take: 6,
+};
 
 for (const rows of [NODES, THREADS])
   for (const [kind, draw] of Object.entries(rows))
@@ -92,6 +103,7 @@ const { columns, width, height } = divisions
 const groups = columns.map(
   (each, at) => `<g transform="translate(${at * (each.width + GAP)})">${each.shapes}</g>`,
 );
+if (columns.length > 1) groups.push(`<path class="s-divider" d="M${width / 2 + 3} 0V${height}"/>`);
 console.log(
   `<svg class="st" role="group" viewBox="0 0 ${width} ${height}">${groups.join("")}</svg>`,
 );

@@ -8,6 +8,7 @@ summary. The other text becomes speaker notes. The check `slides` tests every de
 
 import re
 from dataclasses import dataclass, field, replace
+from html import unescape
 
 from docutils import nodes
 
@@ -29,11 +30,17 @@ from weave.pages.words import _
 
 MAX_WORDS = 80  # of invariants or of the summary, on one slide
 MAX_IDEA_CHARACTERS = 300
+MAX_ANSWER_CHARACTERS = 310
 MAX_WALK_LINES = 11  # the most lines of a call path on one slide
 CITED_LINES = re.compile(
     r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
 )
-TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list)
+MAX_LABEL_WORDS = 12  # a caption this short names its picture, but does not explain it
+LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a summary
+INSTRUCTION = re.compile(r"(?:Click|Drag|Move|Select|Step through)\b")  # needs a figure's controls
+FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
+DESCRIPTION = re.compile(r'<svg [^>]*?aria-label="([^"]*)"')
+TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
 
 
 @dataclass
@@ -102,7 +109,10 @@ def _section_slides(section, planted):
             found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
         elif part is excerpt:
             shown = deck_code.shortened(part)
-            found.append(_code(_title(section), shown, deck_code.lead(part, shown), section))
+            # A picture explains a step better than code with many gaps.
+            has_picture = any(_is(one, "figure", "picture") for one in parts)
+            if not (has_picture and deck_code.is_fragmented(shown)):
+                found.append(_code(_title(section), shown, deck_code.lead(part, shown), section))
         elif part in invariants[:1]:
             found += _statements("invariants", _("Invariants"), invariants)
         elif not isinstance(part, nodes.section):
@@ -127,8 +137,9 @@ def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
         return [_break(part)]
     if _is(part, "details", "question"):
         return [Slide("check", as_lead(list(sentences(part[0]))), [], part.children[1:])]
-    if card := next((n for n in part.findall(element) if _is(n, n["tag"], "card")), None):
-        return _statements("card", _("Summary"), card.children)
+    if card := next((n for n in part.findall(element) if _is(n, "section", "card")), None):
+        points = [_labelled(one) for one in card.children if not LINKS.match(english(one))]
+        return _statements("card", _("Summary"), points)
     return []
 
 
@@ -186,9 +197,9 @@ def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
     caption, *parts, _key = walk.children
     legs: list[list[nodes.Element]] = [[]]
     for part in parts:
+        legs[-1].append(part.deepcopy())
         if _has(part, "walk-hand-off"):
             legs.append([])
-        legs[-1].append(part.deepcopy())
     found = []
     for group in divided(legs, _walk_lines, MAX_WALK_LINES):
         box = nodes.container("", *(part for leg in group for part in leg), classes=walk["classes"])
@@ -205,6 +216,13 @@ def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
     figure, *caption = box.children
     title, lead = [nodes.Text(_("In etcd’s source"))], opening(caption[0]) if caption else []
     return numbered([_code(title, part, lead, section) for part in deck_code.etcd_parts(figure)])
+
+
+def _labelled(point: nodes.Element) -> nodes.Element:
+    """Marks a point of the summary that opens with a heading in bold."""
+    copy = point.deepcopy()
+    copy["classes"] += ["s-labelled"] if re.match(r"\*\*[^*]+\.\*\*", english(point)) else []
+    return copy
 
 
 def _statements(kind: str, title: str, blocks: list[nodes.Element]) -> list[Slide]:
@@ -227,7 +245,7 @@ def _scene(figure: nodes.Element) -> list[Slide]:
         shown = deck_scene.view(figure, at, _cited(lead))
         return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
 
-    found = [slide(outcome, as_lead(opening(answer[0])) if answer else [], None)]
+    found = [slide(outcome, as_lead(opening(answer[0], MAX_ANSWER_CHARACTERS)) if answer else [], None)]
     if question:
         asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
         found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
@@ -242,12 +260,18 @@ def _cited(text: list[nodes.Node]) -> list[int]:
 
 def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
     """Returns a slide with the drawing and the start of its caption. The notes have all of it."""
-    caption = [part for node in figure.children[1:] for part in node.children]
-    title, lead = _title(section), as_lead(opening(caption[0])) if caption else []
-    if _is(figure, "figure", "interactive"):
+    caption = list(figure.findall(nodes.paragraph))
+    title, lead = _title(section), opening(caption[0]) if caption else []
+    source = english(caption[0]) if caption else ""
+    if more := FIGURE_STATE.findall(figure.astext()):
         # The title links to the figure on the chapter's page, which has the controls.
         title = [raw(f'<a href="#{figure["attrs"]["id"]}">'), *title, raw("</a>")]
-    return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], lead)
+        lead = [] if INSTRUCTION.match(source) else lead[:1]
+    elif len(source.split()) <= MAX_LABEL_WORDS:
+        more = DESCRIPTION.findall(figure.astext())
+    for text in more[:1]:
+        lead += opening(nodes.paragraph("", f" {unescape(text)}"), MAX_IDEA_CHARACTERS)
+    return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], as_lead(lead))
 
 
 def _break(box):

@@ -68,14 +68,15 @@ def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
     if len(rows) <= COMFORTABLE_LINES:
         return rows
     rows = [row for row in rows if not PREAMBLE.match(row.text)]
-    definitions = [rows[span] for span in statements(rows, 0)]
-    if definitions and without_comments(rows)[0] is definitions[0][0]:
-        while len(definitions) > 1 and sum(map(len, definitions)) > MAX_LINES:
+    definitions = [rows[span] for span in statements(rows, without_comments(rows)[0].indent)]
+    # An excerpt that starts inside a function has statements instead of definitions.
+    if sum(len(without_comments(d)) for d in definitions) == len(without_comments(rows)):
+        while len(definitions) > 1 and sum(len(without_comments(d)) for d in definitions) > MAX_LINES:
             definitions.remove(
                 min(definitions, key=lambda d: (weight(_head(d)), weight(d), len(d)))
             )
         rows = [row for definition in definitions for row in definition]
-    while not rows[-1].text:
+    while rows[-1].code[:1] in ("", GAP):
         rows.pop()
     private = [at for at, row in enumerate(rows) if row.text == " private:"]
     if private and len(without_comments(rows)) > MAX_LINES:
@@ -84,8 +85,17 @@ def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
         rows = [row for row in rows if row.text]
     if len(rows) > COMFORTABLE_LINES + 2:
         rows = without_comments(rows)
+    if len(rows) > MAX_LINES:
+        rows = _without_logging(rows)
     while len(rows) > MAX_LINES and (span := _least_missed(rows, weight)):
         rows = _omitted(rows, span)
+    return rows
+
+
+def _without_logging(rows: list[Row]) -> list[Row]:
+    for at, row in reversed(list(enumerate(rows))):
+        if row.code.startswith(("debug(", "info(", "warning(")):
+            rows = _omitted(rows, slice(at, at + next(statements(rows[at:], row.indent)).stop))
     return rows
 
 

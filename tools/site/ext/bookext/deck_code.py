@@ -30,7 +30,7 @@ MAX_MARKS = 3  # an identifier that occurs more often points to no particular li
 REFERS_BACK = re.compile(
     r"^\s*(?:Otherwise|Instead|It|This|That|Every other|In the picture|否则|它|图中|在图中)"
     r"|\b(?:does so|such an?|those|both numbers|this way|the same idea|instead(?! of))\b"
-    r"|\b(?:makes|to|until|fit) that\b|这样的|这种|这些|这一点|这项|同样的"
+    r"|\b(?:makes|to|until|fit) that\b|top of the page|本页|这样的|这种|这些|这一点|这项|同样的"
 )
 CONNECTIVE = re.compile(r"\s+therefore\b|^\s*(?:因此|所以|于是)，?")
 STOP_WORDS = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
@@ -43,7 +43,7 @@ def _names(sentence: Sentence) -> list[str]:
 
 
 def _identifiers(shown: nodes.Node) -> set[str]:
-    return set(re.findall(r"\w+", re.sub(r"//.*", "", code_of(shown.astext().split("<pre")[-1]))))
+    return set(re.findall(r"\w+", re.sub(r'//.*|".*"', "", code_of(shown.astext().split("<pre")[-1]))))
 
 
 def _subjects(shown: nodes.Node) -> set[str]:
@@ -82,7 +82,7 @@ def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
     opening of a paragraph after the excerpt.
     """
     choices: list[list[Sentence]] = []
-    present = _identifiers(shown)
+    present = _identifiers(shown) | _subjects(shown)
     for paragraph in _neighbours(excerpt, -1)[:1]:
         if legend := _legend(paragraph, excerpt):
             return [legend]
@@ -95,11 +95,12 @@ def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
             pair, alone = every[max(0, at - 1) : at + 1], every[at : at + 1]
             is_short = _fit(alone, MAX_LEAD_CHARACTERS / 4)
             needs_reason = is_short or CONNECTIVE.search(text_of(every[at]))
-            choices += [pair, alone] if needs_reason else [alone, pair]
+            choices += [pair, alone] if needs_reason and at == 1 else [alone, pair]
     after = (next(sentences(paragraph)) for paragraph in _neighbours(excerpt, 1)[:2])
     choices += [[one] for one in after if is_about(one, shown) and not introduces(one)]
     for first, *rest in filter(_fit, choices):
-        if not REFERS_BACK.search(text_of(first)):
+        named = {name for one in (first, *rest) for name in _names(one)}
+        if not REFERS_BACK.search(text_of(first)) and named & _subjects(excerpt) <= present:
             return [list(map(_without_connective, first)), *rest]
     return []
 
@@ -127,22 +128,25 @@ def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | Non
     """Returns an excerpt that fits on a slide. If none fits, returns the shortest excerpt, or a
     command's output that a sentence introduces if the section has no code.
 
-    If several excerpts fit, prefers one that a `break-it` changes, then the best match with the
-    section's title, then the longest. An excerpt that `_is_subject` takes precedence.
+    An excerpt that `_is_subject` takes precedence.
     """
     code = [node for node in section.children if _lines(node)]
     if subject := next((node for node in code if _is_subject(node, section)), None):
         return subject
     if fitting := [node for node in code if _lines(node) in LINES]:
-        return max(
-            fitting,
-            key=lambda n: (_has_injected_bug(n, planted), _title_matches(n, section), _lines(n)),
-        )
+        return max(fitting, key=lambda node: _rank(node, section, planted))
     if code:
         return min(code, key=lambda node: (_lines(node) < LINES.start, _lines(node)))
     runs = [n for n in section.children if _is_output(n) and _printed(n) in LINES]
     readable = [n for n in runs if max(map(len, n.astext().splitlines())) <= MAX_COLUMNS]
     return max(filter(_is_explained, readable), key=_printed, default=None)
+
+
+def _rank(excerpt: nodes.Element, section: nodes.section, planted: list[str]) -> tuple[int, ...]:
+    """Prefers code that a `break-it` changes, that matches the title, and that is introduced."""
+    before, matches = _neighbours(excerpt, -1)[:1], _title_matches(excerpt, section)
+    is_introduced = bool(_subjects(excerpt) & set(_quoted(before))) or _is_explained(excerpt)
+    return _has_injected_bug(excerpt, planted), matches > 0, is_introduced, matches, _lines(excerpt)
 
 
 def _is_explained(output: nodes.Element) -> bool:
@@ -175,6 +179,10 @@ def shortened(excerpt: nodes.Element) -> nodes.Node:
         # The caption may name definitions that are no longer shown.
         head = re.sub(r'<code class="x-scope">[^<]*,[^<]*</code>', "", _marked(head))
     return _joined(head, kept, tail)
+
+
+def is_fragmented(shown: nodes.Node) -> bool:
+    return shown.astext().count(f" {deck_abridge.GAP}\n") > 1
 
 
 def etcd_parts(listing: nodes.Node) -> list[nodes.Node]:

@@ -22,6 +22,7 @@ from bookext.deck_text import (
     as_paragraph,
     divided,
     english_words,
+    introduces,
     sentences,
 )
 from bookext.nodes import element
@@ -59,14 +60,19 @@ def _kind(part: nodes.Element) -> str:
 
 def _section_slides(section: nodes.section) -> Iterator[Slide]:
     title = section.next_node(nodes.title).children
-    notes = [part for part in section.children if isinstance(part, nodes.paragraph)]
+    notes = [part for part in section.children if isinstance(part, deck.TEXT)]
+    # An on-slide whose title names a function replaces that function's rule.
+    titles = [part[0] for part in section.children if _kind(part) == "points"]
+    composed = {name.astext() for one in titles for name in one.findall(nodes.literal)}
     for kind, group in groupby(filter(_kind, section.children), _kind):
         parts = list(group)
         if kind == "points":
             yield from (deck.composed(part, section) for part in parts)
         elif kind == "rules":
-            for rules in _rules([item for part in parts for item in part]):
-                yield Slide(kind, title, rules, [*parts, *notes])
+            items = [item for part in parts for item in part if item[0].astext() not in composed]
+            before = section[section.index(parts[0]) - 1]
+            lead = before.children if introduces([before]) else []
+            yield from deck.numbered([Slide(kind, title, r, notes, lead) for r in _rules(items)])
         elif kind == "scene":
             yield from (_run(part, notes) for part in parts)
         else:
@@ -76,17 +82,12 @@ def _section_slides(section: nodes.section) -> Iterator[Slide]:
 
 def _rules(items: list[nodes.Element]) -> Iterator[list[nodes.Node]]:
     """Yields the content of each slide: names of functions, each above its rule as a list."""
-    pieces = [
-        (name, some)
-        for name, rule in items
-        for some in divided(list(rule.findall(nodes.paragraph)), english_words, MAX_RULE_WORDS)
-    ]
-    for group in divided(pieces, lambda piece: sum(map(english_words, piece[1])), MAX_RULE_WORDS):
-        yield [_rule(name, paragraphs) for name, paragraphs in group]
+    for group in divided(items, english_words, MAX_RULE_WORDS):
+        yield [_rule(*item.children) for item in group]
 
 
-def _rule(name: nodes.Element, paragraphs: list[nodes.paragraph]) -> nodes.Node:
-    steps = (as_paragraph(one) for part in paragraphs for one in sentences(part))
+def _rule(name: nodes.Element, rule: nodes.Element) -> nodes.Node:
+    steps = (as_paragraph(one) for part in rule.findall(nodes.paragraph) for one in sentences(part))
     listed = nodes.bullet_list("", *(nodes.list_item("", step) for step in steps))
     return nodes.container("", as_paragraph(name.children), listed)
 
@@ -109,6 +110,8 @@ def _listings(
     texts = ["\n\n".join(group) for group in groups]
     shown = [nodes.literal_block(text, text, language=block["language"]) for text in texts]
     leads: list[list[Sentence]] = [deck_code.lead(part, shown[0]), *[[]] * len(shown)]
+    if "b-run" in part["classes"] and not leads[0]:  # measurements need their explanation
+        return []
     return deck.numbered(
         [Slide("code", title, [one], notes, as_lead(lead)) for one, lead in zip(shown, leads)]
     )

@@ -3,9 +3,9 @@
 
 /* global startStage, pauseStages */
 
-const MIN_FIT = 0.5; // of the style sheet's sizes
+const MIN_FIT = 0.4; // of the style sheet's sizes
 const MAX_DRAWING_SCALE = 2.6; // labels would otherwise be larger than the title
-const BESIDE_GAIN = 1.08; // how much larger a drawing must get for its text to move beside it
+const BESIDE_GAIN = 1.04; // how much larger a drawing must get for its text to move beside it
 
 const parameters = new URLSearchParams(location.search);
 const paper = parameters.has("print-pdf");
@@ -15,10 +15,18 @@ const overflows = (box) =>
 
 /** Lowers an element's --fit, by which the style sheet multiplies sizes, until the boxes fit. */
 const shrink = (element, boxes) => {
-  for (let fit = 1; fit >= MIN_FIT; fit -= 0.025) {
-    element.style.setProperty("--fit", fit.toFixed(3));
-    if (!boxes.some(overflows)) return;
+  const fitsAt = (fit) => {
+    element.style.setProperty("--fit", fit);
+    return !boxes.some(overflows);
+  };
+  if (fitsAt(1)) return;
+  let [low, high] = [MIN_FIT, 1];
+  while (high - low > 0.01) {
+    const middle = (low + high) / 2;
+    if (fitsAt(middle)) low = middle;
+    else high = middle;
   }
+  fitsAt(low);
 };
 
 /** Removes the empty margins that a drawing has on its page. */
