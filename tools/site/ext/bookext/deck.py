@@ -35,7 +35,7 @@ MAX_WALK_LINES = 11  # the most lines of a call path on one slide
 CITED_LINES = re.compile(
     r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
 )
-MAX_LABEL_WORDS = 12  # a caption this short names its picture, but does not explain it
+MAX_LABEL_WORDS = 9  # a caption this short names its picture, but does not explain it
 LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a summary
 INSTRUCTION = re.compile(r"(?:Click|Drag|Move|Select|Step through)\b")  # needs a figure's controls
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
@@ -139,7 +139,7 @@ def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
         return [Slide("check", as_lead(list(sentences(part[0]))), [], part.children[1:])]
     if card := next((n for n in part.findall(element) if _is(n, "section", "card")), None):
         points = [_labelled(one) for one in card.children if not LINKS.match(english(one))]
-        return _statements("card", _("Summary"), points)
+        return _statements("card", text_of(_title(section)), points)
     return []
 
 
@@ -245,7 +245,10 @@ def _scene(figure: nodes.Element) -> list[Slide]:
         shown = deck_scene.view(figure, at, _cited(lead))
         return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
 
-    found = [slide(outcome, as_lead(opening(answer[0], MAX_ANSWER_CHARACTERS)) if answer else [], None)]
+    said = opening(answer[0], MAX_ANSWER_CHARACTERS) if answer else []
+    for first in said[:1]:
+        first.insert(0, nodes.inline("", _("The answer"), classes=["s-label"]))
+    found = [slide(outcome, as_lead(said), None)]
     if question:
         asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
         found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
@@ -267,8 +270,8 @@ def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
         # The title links to the figure on the chapter's page, which has the controls.
         title = [raw(f'<a href="#{figure["attrs"]["id"]}">'), *title, raw("</a>")]
         lead = [] if INSTRUCTION.match(source) else lead[:1]
-    elif len(source.split()) <= MAX_LABEL_WORDS:
-        more = DESCRIPTION.findall(figure.astext())
+    elif len(source.split()) <= MAX_LABEL_WORDS and (more := DESCRIPTION.findall(figure.astext())):
+        lead = []
     for text in more[:1]:
         lead += opening(nodes.paragraph("", f" {unescape(text)}"), MAX_IDEA_CHARACTERS)
     return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], as_lead(lead))

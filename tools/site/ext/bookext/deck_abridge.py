@@ -71,16 +71,17 @@ def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
     definitions = [rows[span] for span in statements(rows, without_comments(rows)[0].indent)]
     # An excerpt that starts inside a function has statements instead of definitions.
     if sum(len(without_comments(d)) for d in definitions) == len(without_comments(rows)):
-        while len(definitions) > 1 and sum(len(without_comments(d)) for d in definitions) > MAX_LINES:
+        while (
+            len(definitions) > 1 and sum(len(without_comments(d)) for d in definitions) > MAX_LINES
+        ):
             definitions.remove(
                 min(definitions, key=lambda d: (weight(_head(d)), weight(d), len(d)))
             )
         rows = [row for definition in definitions for row in definition]
     while rows[-1].code[:1] in ("", GAP):
         rows.pop()
-    private = [at for at, row in enumerate(rows) if row.text == " private:"]
-    if private and len(without_comments(rows)) > MAX_LINES:
-        rows = _omitted(rows, slice(private[-1] + 1, len(rows) - 1))
+    if rows[-1].text == "};" and len(without_comments(rows)) > MAX_LINES:
+        rows = _main_members(without_comments(rows), weight)
     if len(rows) > COMFORTABLE_LINES + 2:
         rows = [row for row in rows if row.text]
     if len(rows) > COMFORTABLE_LINES + 2:
@@ -92,6 +93,29 @@ def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
     return rows
 
 
+def _main_members(rows: list[Row], weight: Callable[[list[Row]], float]) -> list[Row]:
+    """Keeps the members of a class that matter most, each of them whole."""
+    name = _head(rows)
+
+    def importance(span: slice) -> tuple[float, int]:
+        own = _head(rows[span])
+        # A constructor would otherwise get the weight of its class.
+        return (4 * weight(own) + weight(rows[span])) * (own != name), -span.start
+
+    members = sorted(statements(rows, 2), key=importance, reverse=True)
+    dropped = {at for span in members for at in range(span.start, span.stop)}
+    for rank, span in enumerate(members):
+        fewer = dropped - set(range(span.start, span.stop))
+        gaps = sum(at - 1 not in fewer for at in fewer)
+        if not rank or len(rows) - len(fewer) + gaps <= MAX_LINES - 2:
+            dropped = fewer
+    return [
+        _gap(2) if at in dropped else row
+        for at, row in enumerate(rows)
+        if not {at - 1, at} <= dropped
+    ]
+
+
 def _without_logging(rows: list[Row]) -> list[Row]:
     for at, row in reversed(list(enumerate(rows))):
         if row.code.startswith(("debug(", "info(", "warning(")):
@@ -101,7 +125,7 @@ def _without_logging(rows: list[Row]) -> list[Row]:
 
 def _head(definition: list[Row]) -> list[Row]:
     """Returns the name of a definition, without its result and parameters."""
-    first = next(row.code for row in definition if not row.code.startswith("template"))
+    first = " ".join(row.code for row in definition if not row.code.startswith("template"))
     return [Row(name) for name in re.findall(r"(\w+)(?:\(| [{:=]| final)", first)[:1]]
 
 
@@ -131,5 +155,8 @@ def _starts_statement(rows: list[Row], at: int) -> bool:
 
 
 def _omitted(rows: list[Row], span: slice) -> list[Row]:
-    gap = Row(f'<span class="x-line x-gap">{" " * rows[span.start].indent}{GAP}\n</span>')
-    return [*rows[: span.start], gap, *rows[span.stop :]]
+    return [*rows[: span.start], _gap(rows[span.start].indent), *rows[span.stop :]]
+
+
+def _gap(indent: int) -> Row:
+    return Row(f'<span class="x-line x-gap">{" " * indent}{GAP}\n</span>')

@@ -29,7 +29,7 @@ MAX_MARKS = 3  # an identifier that occurs more often points to no particular li
 # A sentence with one of these words needs the sentence before it.
 REFERS_BACK = re.compile(
     r"^\s*(?:Otherwise|Instead|It|This|That|Every other|In the picture|否则|它|图中|在图中)"
-    r"|\b(?:does so|such an?|those|both numbers|this way|the same idea|instead(?! of))\b"
+    r"|\b(?:does so|such an?|both numbers|this way|the same idea|instead(?! of))\b"
     r"|\b(?:makes|to|until|fit) that\b|top of the page|本页|这样的|这种|这些|这一点|这项|同样的"
 )
 CONNECTIVE = re.compile(r"\s+therefore\b|^\s*(?:因此|所以|于是)，?")
@@ -43,7 +43,9 @@ def _names(sentence: Sentence) -> list[str]:
 
 
 def _identifiers(shown: nodes.Node) -> set[str]:
-    return set(re.findall(r"\w+", re.sub(r'//.*|".*"', "", code_of(shown.astext().split("<pre")[-1]))))
+    return set(
+        re.findall(r"\w+", re.sub(r'//.*|".*"', "", code_of(shown.astext().split("<pre")[-1])))
+    )
 
 
 def _subjects(shown: nodes.Node) -> set[str]:
@@ -88,14 +90,18 @@ def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
             return [legend]
         every = list(sentences(paragraph))
         subjects = _subjects(excerpt) & present
-        places = [at for at, one in enumerate(every) if subjects & set(_names(one))]
-        if introduces(every[-1]) or is_about(every[-1], shown):
+        places = [
+            at
+            for at, one in enumerate(every)
+            if subjects & set(_names(one)) and (introduces(one) or _names(one)[0] in present)
+        ]
+        if is_about(every[-1], shown) or introduces(every[-1]) and len(_names(every[-1])) < 2:
             places.append(len(every) - 1)
         for at in places:
             pair, alone = every[max(0, at - 1) : at + 1], every[at : at + 1]
-            is_short = _fit(alone, MAX_LEAD_CHARACTERS / 4)
+            is_short = _fit(alone, MAX_LEAD_CHARACTERS / 6)
             needs_reason = is_short or CONNECTIVE.search(text_of(every[at]))
-            choices += [pair, alone] if needs_reason and at == 1 else [alone, pair]
+            choices += [pair, alone] if needs_reason and (at == 1 or is_short) else [alone, pair]
     after = (next(sentences(paragraph)) for paragraph in _neighbours(excerpt, 1)[:2])
     choices += [[one] for one in after if is_about(one, shown) and not introduces(one)]
     for first, *rest in filter(_fit, choices):
@@ -133,13 +139,18 @@ def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | Non
     code = [node for node in section.children if _lines(node)]
     if subject := next((node for node in code if _is_subject(node, section)), None):
         return subject
-    if fitting := [node for node in code if _lines(node) in LINES]:
+    if fitting := [node for node in code if _fits_whole(node)]:
         return max(fitting, key=lambda node: _rank(node, section, planted))
     if code:
         return min(code, key=lambda node: (_lines(node) < LINES.start, _lines(node)))
     runs = [n for n in section.children if _is_output(n) and _printed(n) in LINES]
     readable = [n for n in runs if max(map(len, n.astext().splitlines())) <= MAX_COLUMNS]
     return max(filter(_is_explained, readable), key=_printed, default=None)
+
+
+def _fits_whole(excerpt: nodes.Node) -> bool:
+    code = deck_abridge.without_comments(deck_abridge.split(excerpt.astext())[1])
+    return _lines(excerpt) >= LINES.start and len(code) <= MAX_LINES
 
 
 def _rank(excerpt: nodes.Element, section: nodes.section, planted: list[str]) -> tuple[int, ...]:

@@ -20,6 +20,8 @@ BEFORE_REFERENCE, AFTER_REFERENCE = (
     re.compile(r"\s*[(（](?:see\s|见)?\s*$"),
     re.compile(r"^\s*[)）]"),
 )
+# A sentence in parentheses, or one about the page's picture and its controls.
+ASIDE = re.compile(r"^\s*[(（]|[Tt]he\spicture|go\sback\sto|图中|退回到")
 MAX_LEAD_CHARACTERS = 220  # two lines on a slide
 
 Sentence = list[nodes.Node]
@@ -30,9 +32,9 @@ def text_of(parts: Sequence[nodes.Node]) -> str:
     return "".join(part.astext() for part in parts)
 
 
-def width(text: str) -> int:
-    """Returns the length of a text in Latin letters. A Chinese character is as wide as two."""
-    return sum(1 + (unicodedata.east_asian_width(letter) in "WF") for letter in text)
+def width(text: str) -> float:
+    """Returns the length of a text in Latin letters. A Chinese character counts as 2.5."""
+    return sum(1 + 1.5 * (unicodedata.east_asian_width(letter) in "WF") for letter in text)
 
 
 def english(node: nodes.Element) -> str:
@@ -96,7 +98,7 @@ def opening(paragraph: nodes.Element, characters: int = MAX_LEAD_CHARACTERS) -> 
         length = sum(width(text_of(one)) for one in found)
         # A sentence such as "No." needs the next one.
         is_full = length > characters / 4 and length + width(text_of(sentence)) > characters
-        if found and (is_full or introduces(sentence)):
+        if found and (is_full or introduces(sentence) or ASIDE.search(text_of(sentence))):
             break
         found.append(sentence)
     return found

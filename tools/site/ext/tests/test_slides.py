@@ -87,6 +87,12 @@ def test_a_long_function_loses_the_block_that_the_text_does_not_mention():
     assert lines_on(slide) == ["void f() {", *vote, "  if (a) {", "    ⋯", "  }", "}"]
 
 
+def test_a_long_class_keeps_the_whole_method_that_the_text_explains():
+    add, take = ([f"  void {name}() {{", *["    work();"] * 9, "  }"] for name in ("add", "take"))
+    [slide] = step_of(excerpt("struct Queue {", *add, *take, "};"), "``take`` blocks.")
+    assert lines_on(slide) == ["struct Queue {", "  ⋯", *take, "};"]
+
+
 def test_slides_keep_the_order_of_the_page():
     before, after = (make("figure", raw("<svg/>"), class_="picture") for _ in range(2))
     assert kinds(step_of(before, excerpt(*"abc"), after)) == ["picture", "code", "picture"]
@@ -139,7 +145,7 @@ def test_a_long_call_path_continues_at_a_hand_off():
     parts = nodes.paragraph("", "A put"), leg(), hand_off(), leg(), hand_off(), leg()
     walk = nodes.container("", *parts, nodes.paragraph("", "key"), classes=["b-walk"])
     [_, first, second] = deck.slides(page(section("How etcd does it", walk)))
-    assert [len(slide.shown[0]) for slide in (first, second)] == [3, 2] and first.kind == "walk"
+    assert [len(slide.shown[0]) for slide in (first, second)] == [2, 3] and first.kind == "walk"
 
 
 def test_a_listing_of_etcd_gets_a_slide_with_its_caption():
@@ -210,7 +216,7 @@ def test_a_cluster_rests_at_its_question_and_then_at_its_end():
     assert asked.shown[0]["attrs"] == {"class": "s-stage", "data-at": 4, "data-cited": "2 3 4"}
     assert answered.shown[0]["attrs"] == {"class": "s-stage"}
     assert "lost" not in text_of(asked.title + asked.lead + asked.shown)
-    assert (text_of(answered.title), text_of(answered.lead)) == ("The vote is lost", "A crash.")
+    assert text_of(answered.title) == "The vote is lost" and "A crash." in text_of(answered.lead)
 
 
 def test_a_chart_is_shown_up_to_its_question_and_then_whole():

@@ -3,7 +3,7 @@
 {
   const LISTED_LINES = 4;
   /** Which events the list below a cluster prefers. The cluster itself shows the logs. */
-  const WEIGHTS = { note: 3, crash: 3, restart: 3, state: 2.5, drop: 1, send: 1 };
+  const WEIGHTS = { story: 7, crash: 4, restart: 4, note: 2.5, state: 2.5, drop: 2, send: 1 };
   const started = new Map(); // stage -> the promise of its start
 
   /** Resolves when the players' scripts have run or failed. file:// allows no modules. */
@@ -27,10 +27,13 @@
 
   /** The list items for the lines that best explain how the run reached a position. */
   const keyLines = (run, position, cited) => {
-    const lines = run.events.slice(0, position).map(({ kind }, at) => {
+    const lines = run.events.slice(0, position).map(({ kind, lane }, at) => {
       const line = at + 1;
       const isCurrent = line === position && kind !== "log";
-      return { line, weight: isCurrent || cited.includes(line) ? 99 : WEIGHTS[kind] };
+      return {
+        line,
+        weight: isCurrent || cited.includes(line) ? 99 : WEIGHTS[lane ? kind : "story"],
+      };
     });
     const rank = ({ line, weight }) => 6 * weight + line;
     return lines
