@@ -87,9 +87,9 @@ constexpr LeaseProgram leaseProgram(const char* name) {
 }
 
 /// All variants, in the order of their enumerators.
-constexpr std::array kLeasePrograms = {leaseProgram<Variant::Naive>("naive"),
-                                       leaseProgram<Variant::Fixed>("fixed"),
-                                       leaseProgram<Variant::Reelected>("reelected")};
+inline constexpr std::array kLeasePrograms = {
+    leaseProgram<Variant::Naive>("naive"), leaseProgram<Variant::Fixed>("fixed"),
+    leaseProgram<Variant::Reelected>("reelected")};
 
 /// The accesses of one run, and how the run ended.
 struct LeaseRun {
