@@ -68,7 +68,7 @@ export class Notation {
       ...snapshotOf(shown),
       state,
       term: term || undefined,
-      slots: Math.min(longest, moment.nodes.size > 3 ? 6 : 8),
+      slots: Math.min(longest, moment.nodes.size > 3 ? 6 : 9),
       log: entries.map((entry, at) => ({
         term: entry.term,
         index: first + at,
