@@ -20,7 +20,7 @@ const lacksCommitted = ({ nodes }) =>
     .some(({ index, letter }) => nodes[1].log[index - 1]?.letter !== letter);
 const reads = (words) => (frame) => frame.clients.outcomes.at(-1).words === words;
 const confirmsOneCopy = ({ nodes, clients }) =>
-  clients.outcomes[0].words === "OK" && nodes.filter((n) => commands(n) === "x=1").length < 2;
+  clients.outcomes[0].words === "“OK”" && nodes.filter((n) => commands(n) === "x=1").length < 2;
 
 for (const [name, isHarmed, right = name] of [
   ["order", logsDiffer, "leader"],
@@ -30,7 +30,7 @@ for (const [name, isHarmed, right = name] of [
   ["restriction", lacksCommitted],
   ["commit", lacksCommitted],
   ["restart", hasTwoLeaders],
-  ["retry", reads("value 1")],
+  ["retry", reads("“value 1”")],
 ])
   test(`only the wrong rule does harm in the run ${name}`, () => {
     assert(isHarmed(still(`${name}-wrong`)));
