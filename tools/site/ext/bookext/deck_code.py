@@ -136,7 +136,7 @@ def best_excerpt(section: nodes.section, planted: list[str]) -> nodes.Node | Non
 
     An excerpt that `_is_subject` takes precedence.
     """
-    code = [node for node in section.children if _lines(node)]
+    code = [n for n in section.children if _lines(n) and "excerpt x-retire" not in n.astext()]
     if subject := next((node for node in code if _is_subject(node, section)), None):
         return subject
     if fitting := [node for node in code if _fits_whole(node)]:

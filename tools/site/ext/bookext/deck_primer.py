@@ -17,7 +17,6 @@ from docutils import nodes
 from bookext import deck, deck_code, deck_scene
 from bookext.deck import Slide
 from bookext.deck_text import (
-    Sentence,
     as_lead,
     as_paragraph,
     divided,
@@ -109,9 +108,7 @@ def _listings(
     groups = divided(pieces, lambda piece: piece.count("\n") + 2, deck_code.MAX_LINES)
     texts = ["\n\n".join(group) for group in groups]
     shown = [nodes.literal_block(text, text, language=block["language"]) for text in texts]
-    leads: list[list[Sentence]] = [deck_code.lead(part, shown[0]), *[[]] * len(shown)]
-    if "b-run" in part["classes"] and not leads[0]:  # measurements need their explanation
-        return []
-    return deck.numbered(
-        [Slide("code", title, [one], notes, as_lead(lead)) for one, lead in zip(shown, leads)]
-    )
+    found = [Slide("code", title, [one], notes) for one in shown]
+    found[0].lead = as_lead(deck_code.lead(part, shown[0]))
+    is_measurement = "b-run" in part["classes"]
+    return [] if is_measurement and not found[0].lead else deck.numbered(found)

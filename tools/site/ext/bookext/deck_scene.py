@@ -25,13 +25,10 @@ class chart(nodes.Element):
     """The first `lines` lines of the chart of `scene`, or all of them if `lines` is None."""
 
 
-def stage(
-    figure: nodes.Element, at: int | None = None, acts: bool = False, cited: Iterable[int] = ()
-) -> nodes.Element:
+def stage(figure: nodes.Element, at: int | None = None, cited: Iterable[int] = ()) -> nodes.Element:
     """Returns the player of a scene or of a recorded run; static/slides/stage.js starts it.
 
-    The player rests after `at` lines or steps, or else at the end. With `acts`, the nodes have
-    their buttons from the start. The list below the cluster includes the `cited` lines.
+    A scene rests after `at` lines, or else at its end, and lists the `cited` lines.
     """
     player = next(PLAYER.finditer(figure.astext()))[0]
     return make(
@@ -39,7 +36,6 @@ def stage(
         make("article", make("figure", raw(player))),
         class_="s-stage",
         data_at=at,
-        data_acts="" if acts else None,
         data_cited=" ".join(map(str, cited)) or None,
     )
 

@@ -17,13 +17,9 @@
     });
   });
 
-  /** Moves a player's slider, which also pauses the player. */
-  const seek = (stage, position) => {
-    const slider = stage.querySelector('.play-bar [type="range"]');
-    if (!slider) return;
-    slider.value = position ?? slider.value;
-    slider.dispatchEvent(new Event("input"));
-  };
+  /** Every player pauses when its slider is used. */
+  const pause = (stage) =>
+    stage.querySelector('.play-bar [type="range"]')?.dispatchEvent(new Event("input"));
 
   /** The list items for the lines that best explain how the run reached a position. */
   const keyLines = (run, position, cited) => {
@@ -46,12 +42,6 @@
       );
   };
 
-  /** A scene for beginners counts steps, which only its live player knows. Others count lines. */
-  const restingPosition = ({ scene, run, notation }, at) => {
-    if (!scene.matches("[plain], [open]")) return Number(at ?? run.length);
-    return (at ? notation.steps?.[Math.max(0, at - 1)]?.to : notation.poster) ?? run.length;
-  };
-
   const startScene = async (stage, scene) => {
     scene.closest("figure").id = `stage-${[...started.keys()].indexOf(stage)}`;
     const outer = await scene.player();
@@ -68,9 +58,8 @@
       };
       scene.append(list);
     }
-    player.begin(restingPosition(player, stage.dataset.at));
-    seek(stage); // ends the movement to that position
-    if (player.panel && "acts" in stage.dataset) player.panel.box.open = true;
+    player.begin(Number(stage.dataset.at ?? player.notation.poster ?? player.run.length));
+    pause(stage); // ends the movement to that position
   };
 
   const start = async (stage, refit) => {
@@ -78,10 +67,7 @@
     const element = stage.querySelector("raft-scene, cluster-run");
     if (!element.matches(":defined")) element.classList.add("still");
     else if (element.matches("raft-scene")) await startScene(stage, element);
-    else {
-      element.querySelector(".cluster").classList.remove("is-caption-only");
-      seek(stage, stage.dataset.at);
-    }
+    else element.querySelector(".cluster").classList.remove("is-caption-only");
     stage.addEventListener("toggle", refit, true);
     new ResizeObserver(() => {
       if (stage.scrollHeight > stage.clientHeight + 1) requestAnimationFrame(refit);
@@ -94,5 +80,5 @@
     return started.get(stage);
   };
 
-  window.pauseStages = () => started.forEach((promise, stage) => seek(stage));
+  window.pauseStages = () => started.forEach((promise, stage) => pause(stage));
 }
