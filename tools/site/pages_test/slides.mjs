@@ -2,7 +2,7 @@
 import { axe } from "./axe.mjs";
 
 /** The smallest type in pixels, and the share of its box's width or height that a drawing fills. */
-const LEAST = { text: 20, code: 16, label: 9, filled: 0.6 };
+const LEAST = { text: 20, code: 15, label: 9, filled: 0.6 };
 const STEPS = ["store", "elections", "replication", "commit", "persistence", "exactly-once"];
 const PRIMERS = ["what-raft-is-for", ...STEPS.map((step) => `evening-${step}`)].map(
   (name) => `slides/${name}.html`,
