@@ -3,6 +3,7 @@
 
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <optional>
 
 #include "csp/channel_core.hpp"
@@ -107,6 +108,20 @@ TEST(TheOtherHalf, AClosedAndDrainedChannelAnswersForEver) {
   core.close();
   EXPECT_EQ(take(core), std::nullopt);
   EXPECT_EQ(take(core), std::nullopt);
+}
+
+EXPLORE(TheOtherHalf, MovesTheValueOfAParkedSender) {
+  for (const std::size_t capacity : {0U, 1U}) {
+    Core<std::shared_ptr<int>> core(capacity, "");
+    if (capacity > 0) core.buffer.push(std::make_shared<int>(1));
+    auto offered = std::make_shared<int>(2);
+    Parking parking;
+    Waiter note{.parking = &parking, .slot = &offered};
+    core.senders.push(note);
+    std::optional<std::shared_ptr<int>> value;
+    core.tryRecv(value);
+    EXPECT_FALSE(offered) << "move the sender's value: some types cannot be copied";
+  }
 }
 
 }  // namespace

@@ -137,6 +137,7 @@ int main(int argc, char** argv) {
   std::string line;
   for (int number = 1; std::getline(file, line); ++number) {
     while (!line.empty() && (line.back() == ' ' || line.back() == '\r')) line.pop_back();
+    line.erase(0, line.find_first_not_of(' '));
     if (line.empty() || line[0] == '#') continue;
     std::printf("line %2d  %s\n", number, line.c_str());
     const std::string why = play.step(line);

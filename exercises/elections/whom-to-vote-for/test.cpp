@@ -39,6 +39,10 @@ TEST(Voter, AnswersTheSameCandidateTheSame) {
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject);
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)
       << "2 has the vote already: the first response was lost, and 2 retries";
+  step(p, heartbeat(2, 1, 1));
+  p.write();
+  EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)
+      << "a repeated request gets the vote again, even if the voter knows the leader";
 }
 
 TEST(Voter, GivesNoVoteInATermWhoseLeaderItKnows) {

@@ -7,6 +7,8 @@
 
 #include <gtest/gtest.h>
 
+#include <chrono>
+
 #include "csp/select.hpp"
 #include "node/doors_test.hpp"
 
@@ -102,6 +104,23 @@ EXPLORE_F(OneAnswer, WithoutWaitThereIsNoResultChannelAndNoWait) {
   EXPECT_FALSE(taken.result) << "step does not wait, so it needs no result channel";
   ASSERT_TRUE(returned(answer)) << "step should return at the hand-off, and still waits";
   EXPECT_EQ(words(answer.get()), "nil");
+}
+
+// INV-FRONT_DOOR-1
+EXPLORE_F(OneAnswer, TheStopEndsTheWaitForTheEventLoop) {
+  const auto answer = propose(forever);  // the loop is not receiving
+  doors.done.close();
+  ASSERT_TRUE(returned(answer)) << "the node has stopped, and propose still waits";
+  EXPECT_EQ(words(answer.get()), "raft: stopped");
+}
+
+EXPLORE_F(OneAnswer, ADeadlineIsNotReportedAsACancellation) {
+  const auto [ctx, cancel] = csp::withTimeout(forever, std::chrono::seconds(1));
+  const auto answer = propose(ctx);
+  csp::select(recv(doors.propc, [] {}), recv(ctx.done(), [] {}));
+  ASSERT_TRUE(returned(answer)) << "its deadline has passed, and propose still waits";
+  EXPECT_EQ(words(answer.get()), "context deadline exceeded")
+      << "propose must return the context's own error";
 }
 
 }  // namespace

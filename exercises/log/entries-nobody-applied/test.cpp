@@ -66,6 +66,7 @@ TEST_F(Pages, AGenerousStorageChangesNothing) {
 
 TEST_F(Pages, NothingMoreComesWhileTooMuchIsOut) {
   take(false);
+  EXPECT_EQ(log.applying(), 3u) << "only entries 1 to 3 were handed out";
   EXPECT_FALSE(log.hasNextCommittedEnts(true))
       << "three entries are out, and the limit is three";
   log.appliedTo(3, kSize * 3);

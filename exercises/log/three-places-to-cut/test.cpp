@@ -97,4 +97,18 @@ TEST_F(Arrival, BeforeTheOffsetTheLogBeginsWithThem) {
   EXPECT_EQ(lines.lines, Words{"replace the unstable entries from index 2"});
 }
 
+// INV-LOG-1
+TEST_F(Arrival, ARemainingEntryThatWasNeverHandedOutIsStillWritten) {
+  arrive(entriesAt(7, {1}));
+  arrive(entriesAt(7, {3}));
+  expectToWrite(entriesAt(6, {1, 3}));
+}
+
+TEST_F(Arrival, AtTheEndOfAnEmptyLogNothingIsLogged) {
+  Unstable empty(4, lines.logger());
+  Entries first = entriesAt(4, {1});
+  empty.truncateAndAppend(first);
+  EXPECT_EQ(lines.lines, Words()) << "nothing was replaced, so this is a plain append";
+}
+
 }  // namespace

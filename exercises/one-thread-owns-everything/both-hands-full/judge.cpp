@@ -1,6 +1,7 @@
 // Both hands full: performs a play on the loop and looks for one Ready in it.
 #include <cstdio>
 #include <fstream>
+#include <sstream>
 #include <string>
 #include <vector>
 
@@ -93,11 +94,13 @@ int main(int argc, char** argv) {
   std::string line;
   for (int number = 1; std::getline(file, line); ++number) {
     while (!line.empty() && (line.back() == ' ' || line.back() == '\r')) line.pop_back();
-    if (line.empty() || line[0] == '#') continue;
-    const auto space = line.find(' ');
-    const std::string text = space == std::string::npos ? "" : line.substr(space + 1);
+    std::istringstream words(line);
+    std::string command;
+    if (!(words >> command) || command[0] == '#') continue;
+    std::string text;
+    std::getline(words >> std::ws, text);
     std::printf("line %2d  %s\n", number, line.c_str());
-    const std::string why = play.step(line.substr(0, space), text);
+    const std::string why = play.step(command, text);
     if (!why.empty()) return std::printf("this step fails: %s\n", why.c_str()), 1;
   }
   if (play.found()) return std::puts("One Ready both writes and applies entries."), 0;

@@ -64,7 +64,8 @@ struct Written : testing::Test {
 
 TEST_F(Written, AReportFromATermThatIsOverIsNotBelieved) {
   std::ignore = app.node->step(append(1, 2, "old"));
-  const Ready out = app.node->ready();
+  const Ready out = app.node->readyWithoutAccept();  // leaves the outboxes filled
+  app.node->acceptReady(out);
   app.write(out);
   // A message of a later term, before the write is reported.
   std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 3, .term = 2});
@@ -72,7 +73,9 @@ TEST_F(Written, AReportFromATermThatIsOverIsNotBelieved) {
   EXPECT_TRUE(
       said("ignored entry appends from a MsgStorageAppendResp message with lower "
            "term [term: 1]"))
-      << "a report from term 1 was accepted in term 2";
+      << "the write of term 1 was not reported, or its report does not carry term 1";
+  EXPECT_FALSE(said("ignored a MsgAppResp"))
+      << "the node stepped an acknowledgement that was addressed to node 2";
 }
 
 TEST_F(Written, TheNextReportSpeaksForEntriesOfEarlierReadies) {

@@ -22,9 +22,11 @@ TEST(LateRefusal, SendsNothingBelowTheMatch) {
   ASSERT_EQ(leader.of(2).match(), 3u);
   leader.unreachable();
 
-  const auto sent = pick(leader.step(refusal), MessageType::MsgApp, 2);
+  auto sent = pick(leader.step(refusal), MessageType::MsgApp, 2);
   EXPECT_GT(leader.of(2).next(), leader.of(2).match())
       << "next went below what it has acknowledged";
+  // A leader may also ignore the rejection, and probe after the next heartbeat.
+  if (sent.empty()) sent = pick(leader.heard(), MessageType::MsgApp, 2);
   ASSERT_EQ(sent.size(), 1u) << "the follower still lacks entry 4, and is sent nothing";
   EXPECT_EQ(sent[0].index, 3u) << "the leader sends entries that were acknowledged";
 }

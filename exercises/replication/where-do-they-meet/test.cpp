@@ -100,4 +100,12 @@ TEST(Meet, ARefusalEndsTheSendingAhead) {
   EXPECT_EQ(appends(leader.propose()), "") << "one probe is in flight";
 }
 
+TEST(Meet, AStaleRejectionChangesNothing) {
+  LeadingNode leader({1, 1});
+  leader.replicate();
+  leader.refused(2, {.term = 1, .index = 1});
+  EXPECT_EQ(leader.of(2).state(), tracker::StateType::StateReplicate)
+      << "the follower has acknowledged entry 2, so the rejection is stale";
+}
+
 }  // namespace

@@ -75,4 +75,13 @@ TEST(AfterASnapshot, ALateReportChangesNothing) {
   }
 }
 
+TEST(AfterASnapshot, AReportDuringAProbeChangesNothing) {
+  Sent sent;
+  sent.reported(false);
+  const Index next = sent.leader.of(2).next();
+  sent.reported(true);
+  EXPECT_EQ(sent.leader.of(2).next(), next)
+      << "no snapshot is in flight, so the second report must be ignored";
+}
+
 }  // namespace

@@ -48,15 +48,17 @@ TEST(StaleNotes, BehindAStaleNoteStandsAFreshOne) {
   Parking busy;
   Parking idle;
   Waiter stale{.parking = &busy};
+  Waiter alsoStale{.parking = &busy};
   Waiter other{.parking = &busy};
   Waiter fresh{.parking = &idle};
   WaitQueue queue;
   queue.push(stale);
+  queue.push(alsoStale);
   queue.push(fresh);
   ASSERT_TRUE(busy.claim(other));
 
   EXPECT_EQ(queue.pop(), &fresh)
-      << "a thread that can be woken stands behind the stale note";
+      << "a thread that can be woken is queued behind two stale waiters";
 }
 
 // INV-SELECT-1

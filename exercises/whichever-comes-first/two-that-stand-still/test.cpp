@@ -35,4 +35,17 @@ EXPLORE(TwoOrders, AChannelInTwoCasesIsLockedOnce) {
   EXPECT_FALSE(any) << "no value has been sent";
 }
 
+// INV-SELECT-4. Names are optional, so they cannot define the lock order.
+EXPLORE(TwoOrders, OfThreeUnnamedChannelsDoNotDeadlock) {
+  const auto a = Channel<int>::make();
+  const auto b = Channel<int>::make();
+  const auto c = Channel<int>::make();
+  const auto poll = [](const auto&... channels) {
+    csp::select(recv(channels, nothing)..., csp::otherwise(nothing));
+  };
+  const Thread other("other", [&] { poll(a, b, c); });
+  poll(c, b, a);
+  poll(a, c, b);
+}
+
 }  // namespace
