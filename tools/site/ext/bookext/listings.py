@@ -16,6 +16,8 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
+from book.common.paths import in_repository
+from book.cpp.headers import SWITCHES
 from book.listings import offer
 from bookext import pane
 from weave.errors import WeaveError
@@ -43,13 +45,15 @@ def commands(history: History, bug: Break, folder: str) -> list[str]:
     text = "\\n".join(line.replace("\\", "\\\\") for line in bug.after)
     declaration = history.text(bug.stage, test.file).splitlines()[test.line - 1]
     names = f"*/{bug.dies}/*" if declaration.startswith("TEST_P") else bug.dies
+    switches = f'"$OLDPWD/{in_repository(SWITCHES)}"'  # which implements BOOK_TESTS
     return [
         f"./book stage {bug.stage.name} {folder}",
         f"cd {folder}",
         shlex.join(["sed", "-i", f"{lines}c\\{text}" if text else f"{lines}d", bug.file]),
-        f"cmake -S . -B b -G Ninja -DBOOK_TESTS={shlex.quote(chosen)}",
+        f"cmake -S . -B b -G Ninja -DBOOK_SWITCHES={switches} -DBOOK_TESTS={shlex.quote(chosen)}",
         f"cmake --build b --target {bug.program}",
         f"b/{bug.program} --gtest_filter={shlex.quote(names)}",
+        "cd -",
     ]
 
 

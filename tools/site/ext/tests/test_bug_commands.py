@@ -1,5 +1,6 @@
 """The commands that try a deliberate bug in a terminal."""
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -27,6 +28,18 @@ def test_the_command_of_every_deliberate_bug_makes_that_change(tmp_path):
             assert file.read_text(encoding="utf-8") == bug.apply(text), sed
             tried += 1
     assert tried > 100
+
+
+def test_the_commands_select_only_the_file_of_the_bugs_test(tmp_path: Path) -> None:
+    history = History()
+    chapter = history.story.chapter("storage")
+    directives = rst.read(history.root / chapter.page, history.root).directives
+    bug = coverage.break_of(history, next(d for d in directives if d.name == "break-it"), chapter)
+    *prepare, _build, _run, leave = listings.commands(history, bug, str(tmp_path))
+    script = " && ".join([*prepare, leave, "test -x book"])  # the next bug's commands need ./book
+    subprocess.run(script, shell=True, cwd=history.root, check=True)
+    [unity] = tmp_path.glob(f"b/code/CMakeFiles/{bug.program}.dir/Unity/*")
+    assert re.findall(r"\w+_test.cpp", unity.read_text()) == ["memory_storage_test.cpp"]
 
 
 def test_a_fold_goes_to_the_end_of_its_box():
