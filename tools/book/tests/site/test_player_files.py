@@ -97,5 +97,8 @@ def test_fetched_files_are_wrapped_for_the_disk_except_the_compiler(root: Path) 
 def test_a_handout_gets_no_compiled_solutions(root: Path) -> None:
     write(root / "build/play", "core.wasm", PACK, "compiler/threads.tar.gz", "compiler/runner.js")
     write(root / "build/play", "disk/pages.js", "broken.wasm", "bugs.json")
+    write(root, "build/play/compiler/listings/log.tar.gz", "tools/site/play/js/listings/start.js")
+    assert "listings/log" in products(root)
+    assert "listings/start.js" not in placed(root, exercises=False)
     assert products(root, exercises=False) == {"node": 4}
     assert not [name for name in placed(root, exercises=False) if name.count(".tar.gz")]
