@@ -62,6 +62,13 @@ export async function checkListings({ check, axe, browser, root }) {
     assert.match(await it.run(), /^\d+ tests ran and passed\./);
   });
 
+  await step("the result has what the reader's code printed", async () => {
+    await it.replace(COMMIT, `std::printf("counting"); ${COMMIT}`);
+    assert.match(await it.run(), /ran and passed.*What the program printed/s);
+    assert.match(await it.part(".ex-said pre").textContent(), /^ +(counting)+$/m);
+    await it.press("Reset");
+  });
+
   await step("a compile error, a crash and an endless loop have their own results", async () => {
     for (const [code, expected] of [
       ["return nothing;", /does not compile.*raft_commit\.cpp:\d+: use of undeclared/s],

@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { beforeEach, test } from "node:test";
 import { Edits, OWN } from "../js/listings/edits.js";
-import { runTests, unexecuted, withBug } from "../js/listings/tests.js";
+import { platformNote, runTests, unexecuted, withBug } from "../js/listings/tests.js";
 
 const reportOf = (one) => JSON.stringify({ testsuites: [{ testsuite: [one] }] }, null, 1);
 const passes = (said = "") => ({ code: 0, said, report: reportOf({ result: "COMPLETED" }) });
@@ -59,15 +59,18 @@ test("a test that hangs ends the run, but one that crashes does not", async () =
 });
 
 test("each death statement must abort the program with its message", async () => {
-  const announced = ["death: a.cpp:4 too early\n", "death: a.cpp:5 too l.te\n"];
+  const report = reportOf({ death0: "a.cpp:4 too early", death1: "a.cpp:5 too l.te" });
   const withSecond = (second) => (env) =>
-    env
-      ? [aborts(`${announced[0]}it is too early`), second][env.DEATH_STATEMENT]
-      : passes(announced.join(""));
+    env ? [aborts("it is too early"), second][env.DEATH_STATEMENT] : { ...passes(), report };
   const passed = async (second) => (await run({ A: withSecond(second) })).passed;
-  assert.equal(await passed(aborts(`${announced[1]}it is too late`)), true);
-  assert.equal(await passed(aborts(`${announced[1]}another invariant`)), false);
-  assert.equal(await passed({ code: 0, said: `${announced[1]}too late` }), false);
+  assert.equal(await passed(aborts("it is too late")), true);
+  assert.equal(await passed(aborts("another invariant")), false);
+  assert.equal(await passed({ code: 0, said: "too late" }), false);
+});
+
+test("debug output without a newline is separated from GoogleTest's lines", async () => {
+  const { said } = await run({ A: passes("[ RUN      ] S.A\nhere[       OK ] S.A (0 ms)\n") });
+  assert.equal(said, "S.A\n  here");
 });
 
 test("a compile error runs no test", async () => {
@@ -85,6 +88,16 @@ test("an edit of a function that no test executes is noticed", () => {
   const functions = ["f", "g", "h"].map((name, at) => [name, at + 1, at + 1, name === "f"]);
   const edited = "// new\nf() { 1; }\ng() { 2; }\nh() {}";
   assert.deepEqual(unexecuted(functions, "f() {}\ng() {}\nh() {}", edited), ["g"]);
+});
+
+test("a failure that a native build may not have gets a note", () => {
+  const note = (result, added) => platformNote(result, "size_t n;", `size_t n; ${added}`, true);
+  const [failed, uncompiled] = [{ tests: [{}] }, { tests: [] }];
+  for (const code of ["0x7fUL << 35", "long m;"]) assert.match(note(failed, code), /32 bits/);
+  for (const code of ["1ULL << 35", "long long m;"]) assert.equal(note(failed, code), "");
+  assert.equal(note({ ...failed, passed: true }, "long m;"), "");
+  for (const code of ["throw 1;", "try {"]) assert.match(note(uncompiled, code), /terminal/);
+  assert.equal(note(uncompiled, "long typo"), "");
 });
 
 const stored = new Map();

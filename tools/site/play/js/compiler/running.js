@@ -12,37 +12,13 @@ import {
   WASIProcExit,
 } from "@bjorn3/browser_wasi_shim";
 
-import { _, speak } from "../../../../drawing/language.js";
+import { speak } from "../../../../drawing/language.js";
 import { Root } from "./files.js";
+import { Output } from "./output.js";
 import { Stacks, changesStacks } from "./stacks.js";
 import { callsIn } from "./traps.js";
 
-const MOST = 65536; // bytes of output that are kept; a reader reads less
 const REPORT = "report.json";
-
-/** Keeps the beginning of what a program says, and counts the rest. */
-class Ear {
-  constructor() {
-    this.kept = "";
-    this.room = MOST;
-    this.lost = 0;
-    this.decoder = new TextDecoder();
-  }
-
-  hears() {
-    return new ConsoleStdout((bytes) => {
-      const part = bytes.subarray(0, Math.max(0, this.room));
-      this.kept += this.decoder.decode(part, { stream: true });
-      this.room -= part.length;
-      this.lost += bytes.length - part.length;
-    });
-  }
-
-  get said() {
-    const more = _("… {count} more bytes of output are left out", { count: this.lost });
-    return this.lost ? `${this.kept}\n${more}\n` : this.kept;
-  }
-}
 
 /** The program's exit code. */
 async function codeOf(module, wasi) {
@@ -65,7 +41,8 @@ Error.stackTraceLimit = 64; // where the browser counts them so
  * {code, trap, calls, said, report}: the exit code, or why and where it stopped in the middle.
  */
 async function run(module, { args, files = {}, env = {} }) {
-  const ear = new Ear();
+  const output = new Output();
+  const stream = () => new ConsoleStdout((bytes) => output.write(bytes));
   const root = new Root();
   for (const [path, text] of Object.entries(files)) root.write(path, text);
   const place = Object.assign(new PreopenDirectory("/", new Map()), { dir: root });
@@ -73,7 +50,7 @@ async function run(module, { args, files = {}, env = {} }) {
   const wasi = new WASI(
     ["program", ...args],
     surroundings,
-    [new OpenFile(new File([])), ear.hears(), ear.hears(), place],
+    [new OpenFile(new File([])), stream(), stream(), place],
     { debug: false },
   );
   let code = null;
@@ -90,7 +67,7 @@ async function run(module, { args, files = {}, env = {} }) {
     code,
     trap,
     calls,
-    said: ear.said,
+    said: output.text,
     report: report ? new TextDecoder().decode(report) : null,
   };
 }

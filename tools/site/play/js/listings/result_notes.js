@@ -2,7 +2,7 @@
 
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
 import { make } from "../dom.js";
-import { shortName, textIn, unexecuted } from "./tests.js";
+import { platformNote, shortName, textIn, unexecuted } from "./tests.js";
 
 const region = (label, text) =>
   make("pre", { role: "region", "aria-label": label, tabindex: "0" }, text);
@@ -23,16 +23,15 @@ export class ResultNotes {
 
   constructor(chapter, report) {
     Object.assign(this, { chapter, report });
-    const [now, lines, rest, order, printed] = report.parts;
     this.parts = [
       this.#outdated,
-      now,
+      report.outcome.parentElement,
       this.#above,
-      lines,
-      order,
+      report.lines,
+      report.order,
       this.#test,
-      rest,
-      printed,
+      report.fold,
+      report.heard,
       this.#below,
     ];
   }
@@ -64,6 +63,9 @@ export class ResultNotes {
         .slice(first - 1, last);
       this.#test.append(fold(_("The source of {name}", { name }), source.join("\n"), true));
     }
+    const joined = (texts) => edited.map((path) => texts[path]).join("\n");
+    const note = platformNote(result, joined(edits.originals), joined(files), this.chapter.threads);
+    if (note) this.say(note);
     if (!result.tests.length) return;
     if (edited.length || !bug || result.passed) this.say(this.#scope(result, pack, files, edited));
     const signs = { passed: "✓", skipped: "–", stopped: "–" };

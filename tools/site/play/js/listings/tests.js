@@ -7,7 +7,8 @@ import { compiler, diagnostics, failure } from "../../../../judge/explain.js";
 import { ListingFailed, PATIENT, names, printed, runOne } from "../../../../judge/tests.js";
 import { linesOf, part, verdict } from "../../../../judge/verdict.js";
 
-const DEATH = /^death: (\S+) (.*)\n/gm; // see tools/book/wasm/listings/death_tests.hpp
+// Where a line of GoogleTest or of the explorer follows debug output that lacks its newline.
+const MISSING_NEWLINE = /(?<=.)(?=\[ +(?:OK|FAILED) +\] |order: \{)/g;
 const FAILED = ["failed", "crashed", "hung"];
 
 export const textIn = ({ files }, path) => new TextDecoder().decode(files.get(path));
@@ -71,17 +72,25 @@ async function runEach(program, pack, all, tell) {
   return tests;
 }
 
-/** Runs a test, and then runs it again for each statement that must abort the program. */
+/**
+ * Runs a test, and then runs it again for each statement that must abort the program: see
+ * tools/book/wasm/listings/death_tests.hpp.
+ */
 async function runWithDeaths(program, name, files) {
-  const first = await runOne(program, name, PATIENT.test, { files });
-  const test = { ...first, said: first.said.replace(DEATH, "") };
+  let first;
+  const run = async (...order) => {
+    first = await program.run(...order);
+    return { ...first, said: first.said?.replace(MISSING_NEWLINE, "\n") };
+  };
+  const test = await runOne({ run, reportAt: program.reportAt }, name, PATIENT.test, { files });
   if (test.how !== "passed") return test;
   if (test.isSkipped) return { ...test, how: "skipped" };
-  for (const [number, [, place, pattern]] of [...first.said.matchAll(DEATH)].entries()) {
+  const [properties] = JSON.parse(first.report).testsuites[0].testsuite;
+  for (let number = 0; `death${number}` in properties; number += 1) {
+    const [, place, pattern] = /^(\S+) (.*)/s.exec(properties[`death${number}`]);
     const env = { DEATH_STATEMENT: number };
     const done = await program.run({ args: [`--gtest_filter=${name}`], files, env }, PATIENT.test);
-    const lastWords = done.said?.split(DEATH).at(-1);
-    if (!done.late && done.code !== 0 && new RegExp(pattern).test(lastWords)) continue;
+    if (!done.late && done.code !== 0 && new RegExp(pattern).test(done.said)) continue;
     const why = _("this statement should abort the program with “{pattern}”, but it did not", {
       pattern,
     });
@@ -150,4 +159,16 @@ export function unexecuted(functions, original, edited) {
   return functions
     .filter(([, first, last, isExecuted]) => !isExecuted && isChanged(first, last))
     .map(([name]) => name);
+}
+
+/** Returns a sentence if the edit may have failed only because the page is not a native build. */
+export function platformNote({ passed, tests }, original, edited, hasThreads) {
+  const adds = (words) => edited.split(words).length > original.split(words).length;
+  if (!passed && tests.length && adds(/(?<!long )\blong\b(?! long)|\bsize_t\b|\b\d[\da-fx]*u?l\b/i))
+    return _(
+      "In this page, long and size_t have only 32 bits. If your edit needs 64, use std::uint64_t.",
+    );
+  if (!tests.length && hasThreads && adds(/\b(?:throw|try)\b/))
+    return _("This page has no C++ exceptions. To use them, build the code in a terminal.");
+  return "";
 }
