@@ -14,4 +14,5 @@ export const describeTrap = (trap) => TRAPS.find(([sign]) => sign.test(trap))?.[
 
 /** Matches the function names in a stack trace, which lists the innermost call first. */
 const CALL = /^(?:\s*at )?(?:program\.wasm\.)?(.+?)(?: \(wasm:|@.*wasm-function)/gm;
-export const callsIn = (stack = "") => [...stack.matchAll(CALL)].map(([, name]) => name);
+export const callsIn = (stack = "") =>
+  [...stack.matchAll(CALL)].map(([, name]) => name).filter((name) => name !== "abort");
