@@ -36,6 +36,7 @@ TEST(Covers, NoRangeWithAGap) {
 
 TEST(Covers, ARangeWithoutAnUpperBound) {
   EXPECT_TRUE(isCovered({"y"})) << "every key from x on is permitted";
+  EXPECT_TRUE(isCovered({"y", "z"})) << "the keys from x on include those from y to z";
   EXPECT_FALSE(isCovered({"a"})) << "the keys from g to x are not permitted";
 }
 

@@ -65,8 +65,20 @@ TEST(Slice, ANewCompactionWaitsForTheNextPass) {
   ASSERT_FALSE(store.compact(9));
   EXPECT_TRUE(store.compactSlice(2)) << "the compaction at 9 needs a second pass";
   EXPECT_EQ(store.finishedCompactRev(), 5) << "two slices complete the pass up to 5";
+  EXPECT_EQ(store.size(), 8) << "no record is obsolete at the pass's own revision, 5";
   finish(store, 2);
   EXPECT_EQ(store.size(), 4) << "the second pass must start at the oldest record";
+}
+
+TEST(Slice, StartsNoPassWithoutACompaction) {
+  Store store = storeWith("abcda");
+  ASSERT_FALSE(store.compact(5));
+  finish(store, 100);
+  store.compactSlice(1);
+  ASSERT_FALSE(store.compact(6));
+  store.compactSlice(100);
+  EXPECT_EQ(store.finishedCompactRev(), 6)
+      << "one slice must finish this compaction, because no earlier pass is running";
 }
 
 }  // namespace

@@ -31,5 +31,15 @@ TEST(View, OfALargeIndexIgnoresLaterWrites) {
   expectUnchangedView(5000);
 }
 
+TEST(View, IgnoresAWriteThatSplitsANode) {
+  Store store;
+  for (std::size_t keys = 0; keys < 200; ++keys) {
+    const Store view = store;
+    store.put("key" + std::to_string(keys), "new");
+    ASSERT_EQ(view.countIndexed({.key = "key", .end = "kez"}, kNoLimit), keys)
+        << "a view must keep exactly its keys, even if the write finds a full node";
+  }
+}
+
 }  // namespace
 }  // namespace mvcc

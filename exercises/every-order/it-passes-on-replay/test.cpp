@@ -43,4 +43,9 @@ TEST(ReplayedSchedule, HasTheChoicesOfTheRun) {
   }
 }
 
+TEST(ReplayedSchedule, KeepsItsFormat) {
+  EXPECT_EQ(explore::encodeSchedule({0, 0, 1, 0, 0, 0, 2}), "2a3b")
+      << "the string must have the format that explore/schedule.hpp describes";
+}
+
 }  // namespace

@@ -52,4 +52,20 @@ TEST(NextSchedule, EndsAfterOneRunIfThereIsNoDecision) {
   EXPECT_FALSE(search.next()) << "an empty path has no next schedule";
 }
 
+// Without known_.grow(), the table of states fills up, and this test does not finish.
+TEST(NextSchedule, GrowsTheTableOfKnownStates) {
+  explore::DepthFirst search(0);
+  std::uint64_t states = 0;
+  int runs = 0;
+  do {
+    for (int depth = 0; depth < 1100; ++depth) {
+      explore::Decision decision = {.ways = 1, .expected = 1};
+      if (depth == 0) decision = {.ways = 250, .expected = 250};
+      decision.past = ++states << 8U;
+      search.choose(decision);
+    }
+  } while (++runs <= 250 && search.next());
+  EXPECT_EQ(runs, 250) << "each choice of the first decision needs one run";
+}
+
 }  // namespace

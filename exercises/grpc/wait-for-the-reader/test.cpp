@@ -62,6 +62,12 @@ TEST(HandOut, APostponedCallIsAShortCall) {
   const CallPtr small = client.start();
   client.read(unread);
   EXPECT_FALSE(client.next()) << "a postponed call must wait for the call in progress";
+  ASSERT_TRUE(small) << "a postponed call that waits must not delay a short call";
+  ASSERT_FALSE(client.start("/short", 1)) << "only one short call may be in progress";
+  small->answer("done");
+  const CallPtr next = client.next();
+  EXPECT_TRUE(next && next->request().message.empty())
+      << "the postponed call must start before the short call that arrived later";
 }
 
 }  // namespace

@@ -13,8 +13,8 @@ using server::test::etcd;
 
 // Returns the minor cluster version after a few rounds. The leader and a second raftetcd
 // have the same view, so each receives the report that it would send itself.
-int minorVersionBeside(const std::vector<KnownPeer>& etcds) {
-  server::Versions known{.cluster = {3, 4}, .peers = etcds};
+int minorVersionBeside(const std::vector<KnownPeer>& others) {
+  server::Versions known{.cluster = {3, 4}, .peers = others};
   known.peers.push_back(server::test::running(PeerProgram::Raftetcd, 4));
   for (int round = 0; round < 5; ++round) {
     known.peers.back().reported->release.version =
@@ -37,6 +37,12 @@ TEST(Upgrade, WaitsForTheOldestEtcd) {
 TEST(Upgrade, NeedsAnEtcd) {
   EXPECT_EQ(minorVersionBeside({}), 4)
       << "the version must stay 3.4, so that an etcd 3.4 can rejoin";
+}
+
+TEST(Upgrade, DoesNotWaitForAWitness) {
+  const KnownPeer witness = server::test::running(PeerProgram::Witness, 4);
+  EXPECT_EQ(minorVersionBeside({etcd(5), witness}), 5)
+      << "a witness is not an etcd, so its version must not count";
 }
 
 }  // namespace

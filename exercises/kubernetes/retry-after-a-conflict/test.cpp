@@ -18,6 +18,16 @@ TEST(Update, IsAppliedOnTopOfAConcurrentWrite) {
       << "the failed transaction already returns the current object";
 }
 
+TEST(Update, IsRetriedUntilNoWriteIntervenes) {
+  Pods pods;
+  int writes = 0;
+  pods.etcd.beforeCall = [&] {
+    if (writes < 20) pods.put("web", std::to_string(++writes));
+  };
+  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("!"))), "web=20!@22")
+      << "the update must be retried after every conflict";
+}
+
 TEST(Update, FailsIfTheObjectIsDeleted) {
   Pods pods;
   pods.put("web", "pod");

@@ -13,6 +13,7 @@ TEST(Promote, GivesEachLeaseItsFullTtl) {
   ASSERT_EQ(leader.lessor.term(), 1U) << "promote must record the term";
   leader.grant(7, 10, 0);
   leader.elect(9'000);
+  EXPECT_EQ(leader.lessor.term(), 2U) << "promote must record the term that it is given";
   EXPECT_EQ(leader.at(19'000), "")
       << "the full TTL must count from the election, because a keep-alive may precede it";
   EXPECT_EQ(leader.at(19'001), "revoke 7 ")

@@ -24,5 +24,11 @@ TEST(Checker, RejectsReadsThatDisagreeAboutTheLastWrite) {
       << "both writes have returned, so the value cannot change between the reads";
 }
 
+// The writes have billions of orders, so a search that repeats states does not finish.
+TEST(Checker, StillSkipsVisitedStates) {
+  EXPECT_FALSE(isLinearizable(writesAndAWrongRead(50, 3)))
+      << "the read returns a value that was never written";
+}
+
 }  // namespace
 }  // namespace rafttest::test

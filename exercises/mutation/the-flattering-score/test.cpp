@@ -1,6 +1,8 @@
 // The flattering score: only a failing or hanging test may raise the score.
 #include <gtest/gtest.h>
 
+#include <string>
+
 #include "rafttest/mutation.hpp"
 
 namespace rafttest::mutation {
@@ -25,6 +27,12 @@ TEST(Tester, DoesNotCountWhatTheTestAccepts) {
     EXPECT_EQ(detected(mutant, 0, 3), 0)
         << "a test that accepts every result kills nothing, here mutant " << mutant;
   }
+}
+
+TEST(Tester, ReportsAWrongResultThatTheTestAccepts) {
+  const RuleTest test = {"", {.term = 1, .log = {1, 1, 1}, .match = {3, 2, 0}}, 0, 3};
+  EXPECT_EQ(std::string(nameOf(runMutant(test, 1))), "propagated")
+      << "mutant 1 changes the result from 2 to 3, and the test accepts both";
 }
 
 }  // namespace

@@ -26,4 +26,14 @@ TEST(IdleToken, ExpiresBesideABusyToken) {
       << "a token is accepted after an hour without use";
 }
 
+TEST(IdleToken, IsDroppedFirstFromAFullTable) {
+  SimpleTokenTable table(300s, 2);
+  table.add("busy", {"monitor", "hash"}, 0s);
+  table.add("idle", {"ann", "hash"}, 1s);
+  ASSERT_NE(table.use("busy", 2s), nullptr) << "a token is valid during its TTL";
+  table.add("new", {"bob", "hash"}, 3s);
+  EXPECT_NE(table.use("busy", 4s), nullptr)
+      << "a full table must drop the least recently used token, not the busy token";
+}
+
 }  // namespace

@@ -18,8 +18,10 @@ TEST(Timeout, HasSixUnits) {
 
 // INV-API-3
 TEST(Timeout, IsAYearAtMost) {
-  EXPECT_TRUE(timeoutOf("99999999H") == 365 * 24h)
-      << "a longer timeout must be limited to 365 days, without an overflow";
+  for (const char* tooLong : {"99999999H", "99999999M", "31536001S"}) {
+    EXPECT_TRUE(timeoutOf(tooLong) == 365 * 24h)
+        << tooLong << " must be limited to 365 days, without an overflow";
+  }
 }
 
 // INV-API-3

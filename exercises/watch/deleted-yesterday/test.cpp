@@ -17,6 +17,9 @@ TEST(Watcher, IsCancelledIfItsEventsAreCompacted) {
       << "the deletion was compacted, so the watcher must be cancelled";
   EXPECT_EQ(store.watch({.key = "other", .startRevision = 4}), "1 created; 1: other=@4; ")
       << "a watcher must be able to start at the revision of the compaction";
+  EXPECT_EQ(store.watch({.key = "a", .startRevision = 3}),
+            "2 created; 2 canceled before 4; ")
+      << "a watcher that starts before the compaction must be cancelled too";
 }
 
 }  // namespace
