@@ -15,7 +15,7 @@ from docutils import nodes
 
 # The English sources have one sentence per line.
 SENTENCE_END = re.compile(r'[.?!][”")]*(?=\n| +[A-Z]|$)|[。？！][”）]*')
-# A remark such as "(chapter 12)" or "(INV-LOG-1)", which only a reader of the page can follow up.
+# A link in parentheses, such as "(INV-LOG-1)", which only a reader of the page can follow up.
 BEFORE_REFERENCE, AFTER_REFERENCE = (
     re.compile(r"\s*[(（](?:see\s|见)?\s*$"),
     re.compile(r"^\s*[)）]"),
