@@ -74,4 +74,19 @@ TEST(ReplaceFile, WorksAfterAPowerCutInTheMiddle) {
   EXPECT_EQ(wrong, "") << "a new call must succeed after a power cut";
 }
 
+TEST(ReplaceFile, CreatesAMissingFile) {
+  fs::MemoryDisk disk;
+  EXPECT_FALSE(fs::replaceFile(disk, "state", kNew)) << "a missing file is not an error";
+  EXPECT_EQ(describe(contentOf(disk)), "the new file")
+      << "a missing file must be created";
+}
+
+// INV-DISK-1
+TEST(ReplaceFile, ReturnsTheErrorOfAFailedSync) {
+  fs::MemoryDisk disk = diskWithTheOldFile();
+  disk.failNextSync();
+  EXPECT_TRUE(fs::replaceFile(disk, "state", kNew))
+      << "the new content is not durable if its sync fails, so the call must fail";
+}
+
 }  // namespace

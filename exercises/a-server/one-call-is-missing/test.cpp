@@ -40,4 +40,17 @@ TEST(StateFile, IsVerifiedWhenItsSnapshotIsLoaded) {
       << "a snapshot with a modified state file must be rejected";
 }
 
+// INV-SERVER-2
+TEST(DiskError, IsReturned) {
+  MemoryDisk disk;
+  const auto fail = [](fs::File&) { return std::make_error_code(std::errc::io_error); };
+  EXPECT_TRUE(snap::saveState(disk, kSnapshot.metadata, fail))
+      << "the error of a failed write must be returned";
+  const auto write = [](fs::File& file) { return file.write(0, "state"); };
+  disk.failNextSync();
+  EXPECT_TRUE(snap::saveState(disk, kSnapshot.metadata, write) ||
+              snap::Snapshotter(disk).saveSnap(kSnapshot))
+      << "the disk has failed, so one of the two calls must return an error";
+}
+
 }  // namespace

@@ -28,4 +28,20 @@ TEST(Revoke, DeletesOnlyTheKeysThatAreStillAttached) {
       << "a key that was deleted and created again is not attached to the lease";
 }
 
+TEST(Revoke, FollowsTheLeaseOfTheLatestPut) {
+  apply::State state;
+  apply::applyRequest(state, LeaseGrantRequest{.ttl = 60, .id = 7});
+  apply::applyRequest(state, LeaseGrantRequest{.ttl = 60, .id = 8});
+  for (const char* key : {"stayed", "moved"}) {
+    apply::applyRequest(state, PutRequest{.key = key, .lease = 7});
+  }
+  apply::applyRequest(state, PutRequest{.key = "stayed", .lease = 7});
+  apply::applyRequest(state, PutRequest{.key = "moved", .lease = 8});
+  apply::applyRequest(state, LeaseRevokeRequest{.id = 7});
+  EXPECT_TRUE(state.kv.range({.key = "stayed"})->empty())
+      << "a key that was put again with the same lease is still attached to that lease";
+  EXPECT_FALSE(state.kv.range({.key = "moved"})->empty())
+      << "a key that has moved to another lease must survive the revocation";
+}
+
 }  // namespace

@@ -40,6 +40,11 @@ TEST(Holds, ForAMissingKey) {
   EXPECT_FALSE(holds({.key = "c", .version = 1})) << "a missing key has version 0";
   EXPECT_FALSE(holds({.target = CompareTarget::Value, .key = "c"}))
       << "a value compare of a missing key is false, even with an empty value";
+  EXPECT_FALSE(holds({.result = CompareResult::NotEqual,
+                      .target = CompareTarget::Value,
+                      .key = "c",
+                      .value = "1"}))
+      << "a value compare of a missing key is false, even for NotEqual";
 }
 
 }  // namespace

@@ -26,9 +26,7 @@ TEST(LeaveJoint, IsProposedByTheLeaderThatEntered) {
 
 // Node 1 loses its leadership just before it applies the change, and is then elected
 // again.
-// INV-JOINT-3
-TEST(LeaveJoint, IsProposedByTheNextLeader) {
-  Application app = leaderOf({1, 2, 3});
+void reelectDuringAChange(Application& app) {
   propose(app, {voter(4), gone(3)});
   app.settle();
   const Index last = app.storage->lastIndex();
@@ -40,9 +38,27 @@ TEST(LeaveJoint, IsProposedByTheNextLeader) {
   std::ignore = app.node->campaign();
   app.settle();
   std::ignore = app.node->step(voteAnswer(2, 1, 3, true));
+}
+
+// INV-JOINT-3
+TEST(LeaveJoint, IsProposedByTheNextLeader) {
+  Application app = leaderOf({1, 2, 3});
+  reelectDuringAChange(app);
+  const Index last = app.storage->lastIndex();
   agree(app, {2});
   EXPECT_EQ(kinds(app, last + 1), (Kinds{"empty", "change"}))
       << "a new leader must propose the leave-joint entry";
+}
+
+// INV-JOINT-3
+TEST(LeaveJoint, IsProposedByABusyNextLeader) {
+  Application app = leaderOf({1, 2, 3});
+  reelectDuringAChange(app);
+  const Index last = app.storage->lastIndex();
+  std::ignore = app.node->propose("a");
+  agree(app, {2});
+  EXPECT_EQ(kinds(app, last + 1), (Kinds{"empty", "a", "change"}))
+      << "a new leader must also leave if it applies several entries at once";
 }
 
 TEST(LeaveJoint, IsProposedOnce) {

@@ -21,6 +21,23 @@ std::string after(const std::vector<ConfChangeV2>& changes) {
   return members(app);
 }
 
+// Calls Raft::changed directly, because applyConfChange aborts on an error. The method is
+// private, but an explicit instantiation of a template may name a private member.
+base::Result<confchange::Members> changeThreeVoters(const ConfChangeV2& change);
+
+template <auto changed>
+struct DirectCall {
+  friend base::Result<confchange::Members> changeThreeVoters(const ConfChangeV2& change) {
+    confchange::Members three;
+    const tracker::Inflights window(1);
+    for (const NodeId id : {1U, 2U, 3U}) {
+      three = *confchange::Changer{three, 1, window}.simple({voter(id)});
+    }
+    return changed({three, 1, window}, change);
+  }
+};
+template struct DirectCall<&Raft::changed>;
+
 TEST(Change, WithOneOperationIsMadeDirectly) {
   EXPECT_EQ(after({{.changes = {voter(4)}}}), "voters=(1 2 3 4)")
       << "node 4 must become a voter at once";
@@ -52,6 +69,19 @@ TEST(Change, WithoutOperationsLeavesTheJointConfiguration) {
       << "an empty change must leave the joint configuration";
   EXPECT_EQ(after({in, {.context = "done"}}), "voters=(1 2 4)")
       << "the context belongs to the application and must not affect the result";
+}
+
+TEST(Change, WithoutOperationsStillFollowsTheRequestedTransition) {
+  const auto result = changeThreeVoters({.transition = kExplicit});
+  EXPECT_TRUE(result && result->config.voters.isJoint())
+      << "an explicit transition enters a joint configuration even without operations";
+}
+
+TEST(Change, WithAnUnknownTransitionIsAnError) {
+  const auto unknown = static_cast<ConfChangeTransition>(7);
+  const auto result = changeThreeVoters({.transition = unknown, .changes = {voter(4)}});
+  EXPECT_TRUE(!result && result.error() == base::Errc::UnexpectedConfType)
+      << "an unknown transition must return UnexpectedConfType";
 }
 
 }  // namespace

@@ -62,4 +62,13 @@ TEST_F(Save, ChangesNothingIfTheDatabaseIsFull) {
       << "a failed save must not advance the index, or a restart skips entries";
 }
 
+// LMDB keeps a record's old pages until the commit, so a rewrite needs twice the space.
+TEST_F(Save, DoesNotRewriteStoredRecords) {
+  put("large", 600U << 10U);
+  ASSERT_FALSE(save()) << "600 KiB fit into 1 MiB, so save must succeed";
+  put("small");
+  EXPECT_FALSE(save())
+      << "save must not write a stored record again: two copies of 600 KiB do not fit";
+}
+
 }  // namespace

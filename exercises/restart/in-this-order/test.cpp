@@ -83,7 +83,30 @@ TEST(CarryOut, AppliesWhatIsCommitted) {
   work();
   ASSERT_FALSE(node.propose("tea")) << "the only member must have elected itself";
   work();
-  EXPECT_EQ(notes.save(), "tea\n");
+  EXPECT_EQ(notes.save(), "tea\n")
+      << "the entry must be applied before carryOut returns, which takes several Readies";
+}
+
+// An application whose disk fails while Member::apply saves a snapshot.
+struct FailingSnapshots final : server::Application {
+  void apply(const raftpb::Entry&) override {}
+  std::string save() const override {
+    disk.failNextSync();
+    return "state";
+  }
+  void restore(std::string_view) override {}
+
+  mutable fs::MemoryDisk disk;
+};
+
+TEST(CarryOut, ReturnsTheErrorOfApply) {
+  FailingSnapshots application;
+  Member member = *Member::open(application.disk, 1, application,
+                                {.snapshotCount = 1, .segmentSize = 4096});
+  raft::RawNode node(member.config());
+  node.bootstrap({{.id = 1}});
+  EXPECT_EQ(carryOut(node, member, [](const Message&) {}), std::errc::io_error)
+      << "carryOut must return the error if Member::apply cannot save a snapshot";
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 // Confirm a batch of reads and release it: responses arrive late, twice or out of order.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <string>
 #include <utility>
 
@@ -26,9 +27,10 @@ class Member : public testing::Test {
     reads.confirm({.index = readIndex, .requestCtx = id});
   }
 
-  // Returns the names of the reads that this call releases.
+  // Returns the names of the reads that this call releases, in alphabetical order.
   std::string apply(raft::Index applied) {
     reads.apply(applied);
+    std::ranges::sort(released_);
     return std::exchange(released_, {});
   }
 

@@ -49,4 +49,11 @@ TEST(Recovery, UsesTheNewestSnapshotIfItIsIntact) {
   EXPECT_EQ(found.entries.size(), 5U);
 }
 
+TEST(OldSegments, AreStillDeleted) {
+  MemoryDisk disk;
+  fill(disk, 95);
+  EXPECT_FALSE(disk.open("0000000000000000-0000000000000000.wal"))
+      << "neither snapshot needs the first WAL segment, so it must be deleted";
+}
+
 }  // namespace

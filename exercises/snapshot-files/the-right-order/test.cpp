@@ -80,6 +80,37 @@ TEST(LeadersSnapshot, IsDurableBeforeTheEntriesAfterIt) {
   }
 }
 
+TEST(EntriesAfterTheSnapshot, AreSavedBeforeTheirCommitIndex) {
+  MemoryDisk disk;
+  DiskStorage storage = follower(disk);
+  bool isCommitAhead = false;
+  disk.afterEachChange([&] {
+    disk.powerCuts([&](MemoryDisk& after) {
+      snap::Found all;
+      if (!DiskStorage::open(after, all, kSmall)) return;
+      isCommitAhead |=
+          all.state.commit > all.snapshot.metadata.index + all.entries.size();
+    });
+  });
+  ASSERT_FALSE(
+      storage.save({.term = 2, .commit = 8}, {{.term = 2, .index = 8}}, stateAt(7)));
+  EXPECT_FALSE(isCommitAhead)
+      << "a power cut must not leave the commit index 8 without entry 8";
+}
+
+// INV-SNAPSHOT_FILES-1
+TEST(EntriesAfterTheSnapshot, AreDurableWhenSaveReturns) {
+  MemoryDisk disk;
+  DiskStorage storage = follower(disk);
+  ASSERT_FALSE(
+      storage.save({.term = 2, .commit = 8}, {{.term = 2, .index = 8}}, stateAt(7)));
+  disk.powerCuts([](MemoryDisk& after) {
+    snap::Found all;
+    (void)DiskStorage::open(after, all, kSmall);
+    EXPECT_EQ(all.entries.size(), 1U) << "entry 8 must follow the snapshot";
+  });
+}
+
 TEST(OldFiles, AreDeletedWhenTheyAreNoLongerNeeded) {
   MemoryDisk disk;
   DiskStorage storage = follower(disk);

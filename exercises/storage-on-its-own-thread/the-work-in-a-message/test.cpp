@@ -85,4 +85,30 @@ TEST_F(StorageAppend, IsNotSentWithoutDataOrResponses) {
   EXPECT_FALSE(write()) << "a heartbeat response needs no write";
 }
 
+// INV-ASYNC_STORAGE-1
+TEST_F(StorageAppend, CarriesAVote) {
+  std::ignore = node.step({.type = MsgVote, .to = 1, .from = 3, .term = 2});
+  const auto work = write();
+  ASSERT_TRUE(work) << "the Ready must contain a MsgStorageAppend";
+  EXPECT_EQ(work->vote, 3u) << "the vote for node 3 is missing";
+}
+
+// INV-ASYNC_STORAGE-1
+TEST_F(StorageAppend, CarriesASnapshotAndItsCommitIndex) {
+  const auto snapshot = std::make_shared<const raftpb::Snapshot>(raftpb::Snapshot{
+      .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 9, .term = 1}});
+  std::ignore =
+      node.step({.type = MsgSnap, .to = 1, .from = 2, .term = 1, .snapshot = snapshot});
+  const auto work = write();
+  ASSERT_TRUE(work) << "the Ready must contain a MsgStorageAppend";
+  EXPECT_TRUE(work->snapshot && *work->snapshot == *snapshot)
+      << "the snapshot is missing";
+  EXPECT_EQ(work->commit, 9u) << "the new commit index is missing";
+}
+
+TEST_F(StorageAppend, IsSentForAHardStateAlone) {
+  std::ignore = node.step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = 2});
+  EXPECT_TRUE(write()) << "a new term must be written even without entries or promises";
+}
+
 }  // namespace

@@ -17,6 +17,7 @@ TEST(Ask, StartsOneRequestForAllWaitingReads) {
   reads.confirm({.index = 5, .requestCtx = *requestId});
   reads.apply(5);
   EXPECT_EQ(read, 3) << "one response must release all three reads";
+  EXPECT_FALSE(reads.ask()) << "the three reads are done, so they must have left next_";
 }
 
 TEST(Ask, WaitsForTheRequestInFlight) {

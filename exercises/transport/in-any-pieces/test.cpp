@@ -41,14 +41,22 @@ TEST(Frame, IsRejectedIfItsLengthExceedsTheLimit) {
       << "a length above the limit must be an error";
 }
 
+TEST(Frame, IsRejectedIfItHasTheLargestLength) {
+  Incoming in;
+  in.add(std::string(8, '\xff'));
+  (void)in.frame();
+  EXPECT_EQ(in.error(), rafthttp::Errc::ExceedSizeLimit)
+      << "the length 2^64 - 1 exceeds the limit, although adding 8 to it overflows to 7";
+}
+
 TEST(Frame, SharesTheLimitWithTheOtherFramesOfItsMessage) {
-  const std::string half = framed(std::string(rafthttp::kMessageLimit / 2, 'x'));
+  const std::string half = framed(std::string(rafthttp::kMessageLimit / 2 - 4, 'x'));
   Incoming in;
   in.add(half);
   ASSERT_TRUE(in.frame()) << "a complete frame within the limit must be returned";
   in.add(half);
   EXPECT_FALSE(in.frame())
-      << "two frames of half the limit exceed it, because their lengths count too";
+      << "the two payloads fit into the limit, but both lengths count too";
   EXPECT_EQ(in.error(), rafthttp::Errc::ExceedSizeLimit)
       << "the message is too long, but no error is returned";
   in.begin();

@@ -47,4 +47,17 @@ TEST(Restart, KeepsEntriesAppendedAfterAReplacement) {
       << "recovery must return the new leader's entries 2 and 3";
 }
 
+// The leader of term 3 restores an entry of term 1 that had been replaced.
+// INV-WAL-1
+TEST(Restart, DropsEntriesThatAnOlderEntryReplaced) {
+  fs::MemoryDisk disk;
+  {
+    wal::Wal log = *wal::Wal::create(disk, "node 1");
+    ASSERT_FALSE(log.save({.term = 2}, {entry(1, 1), entry(2, 2), entry(3, 2)}));
+    ASSERT_FALSE(log.save({.term = 3}, {entry(2, 1)}));
+  }
+  EXPECT_EQ(readBack(disk), "1/t1 2/t1 ")
+      << "the entry that was saved last truncates the log, even if its term is lower";
+}
+
 }  // namespace
