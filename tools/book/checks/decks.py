@@ -127,6 +127,7 @@ def _code(page: Any, deck: Any) -> Iterator[str]:
         for excerpt in (page.get_element_by_id(name) for name in slide.xpath("div/figure/@id")):
             block = [excerpt, *excerpt.xpath("ancestor::div[ancestor::section]")][:2][-1]
             near = "preceding-sibling::p[position() < 3] | following-sibling::p[position() < 3]"
+            near += " | ../p[1]"  # the step's opening
             if not _words(_text(slide, LEAD)) <= _words(_text(block, near)):
                 yield f"“{title}” has a sentence that is not next to its code"
             for offer in block.xpath("preceding-sibling::*[1][contains(@class, 'try-first')]"):

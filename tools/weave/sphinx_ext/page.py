@@ -393,7 +393,7 @@ class BreakItDirective(base.WeaveDirective):
         return [self.nested(box)]
 
     def _figure(self, found: breaks.Break, scope: Symbol | None = None) -> str:
-        """The changed lines. With a `scope`, also its first line and the neighbouring lines."""
+        """The changed lines. With a `scope`, also the rest of that definition."""
         old = highlighted(base.history().text(found.stage, found.file))
 
         def context(first: int, last: int) -> str:
@@ -405,11 +405,8 @@ class BreakItDirective(base.WeaveDirective):
             start = (
                 scope.line if scope.line < found.line else found.line - 3
             )  # a constant's comment
-            first, after = max(1, start, found.line - 9), found.line + len(found.before)
-            gap = '<span class="x-line x-gap">⋯\n</span>' * (first > scope.line + 1)
-            above = context(scope.line, scope.line) * (first > scope.line) + gap
-            above += context(first, found.line - 1)
-            below = context(after, min(scope.last_line, after + 5))
+            above = context(max(1, start), found.line - 1)
+            below = context(found.line + len(found.before), scope.last_line)
         gone = "".join(
             f'<del class="x-line x-del" data-o="{n}">{old[n - 1]}\n</del>'
             for n in range(found.line, found.line + len(found.before))

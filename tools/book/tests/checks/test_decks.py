@@ -7,7 +7,7 @@ from book.checks import decks
 CHAPTER = """<article><figure id="vote"><p class="scene-question">Who wins?</p>
 <raft-scene until="1"><svg><g data-seq="1"></g><g data-seq="2"></g></svg></raft-scene></figure>
 <div class="b-walk"><ul><li><p><a>raft.hup</a> campaigns</p></li></ul></div>
-<section><h3>Step 1: Vote<a>§</a></h3><p>Figure 7 has logs.</p>
+<section><h3>Step 1: Vote<a>§</a></h3><p>Nodes vote.</p><p>Figure 7 has logs.</p>
 <div class="picture-view"><svg aria-label="logs"></svg></div><p>Time passes:</p>
 <p class="try-first"><a href="#exercise-clock">Try</a> <code>tick</code></p>
 <figure id="tick"></figure><div class="picture-view"><svg aria-label="timer"></svg></div></section>

@@ -12,7 +12,7 @@ from html import unescape
 
 from docutils import nodes
 
-from bookext import deck_code, deck_scene
+from bookext import deck_abridge, deck_code, deck_scene
 from bookext.deck_text import (
     Sentence,
     as_lead,
@@ -36,10 +36,12 @@ CITED_LINES = re.compile(
     r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
 )
 MAX_LABEL_WORDS = 9  # a caption this short names its picture, but does not explain it
+MAX_LEGEND_WORDS = 20
+LEGEND = re.compile(r"\bEach [^.]*\.$")  # the caption ends by saying how to read the picture
 LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a summary
 INSTRUCTION = re.compile(r"(?:Click|Drag|Move|Select|Step through)\b")  # needs a figure's controls
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
-DESCRIPTION = re.compile(r'<svg [^>]*?aria-label="([^"]*)"')
+DESCRIPTION = re.compile(r'<svg [^>]*?(?:aria-label="|><title [^>]*>)([^"<]*)')
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
 
 
@@ -60,7 +62,7 @@ def slides(page):
     """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
     injected = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
-    return [title_slide(chapter), *_section_slides(chapter, injected)]
+    return [title_slide(chapter), *_section_slides(chapter, injected, [])]
 
 
 def numbered(series: list[Slide]) -> list[Slide]:
@@ -89,18 +91,17 @@ def title_slide(chapter):
     return Slide("first", _title(chapter), promise(chapter), notes.children[1:2] if notes else [])
 
 
-def _section_slides(section, planted):
-    """Returns the slides of a section and of its subsections."""
+def _section_slides(section, planted, used):
+    """Returns the slides of a section and of its subsections, without the `used` parts."""
     found, parts = [], section.children
     invariants = [n for n in parts if _has(n, "b-invariant")]
     excerpt = question = None
-    used: list[nodes.Element] = []
     if "the-problem" in section["ids"] + section.parent["ids"] and _question(section)[0]:
         question = parts[_question(section)[0]]
         idea, used = _idea(section)
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _prose(section)))
-    elif "prove-it" not in section["ids"]:
+    elif _shows_code(section):
         excerpt = deck_code.best_excerpt(section, planted)
     for part in parts:
         if part in used:
@@ -109,17 +110,23 @@ def _section_slides(section, planted):
             found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
         elif part is excerpt:
             shown = deck_code.shortened(part)
-            # A picture explains a step better than code with many gaps.
             has_picture = any(_is(one, "figure", "picture") for one in parts)
-            if not (has_picture and deck_code.is_fragmented(shown)):
+            if not (has_picture and deck_code.is_hard_to_follow(part, shown)):
                 found.append(_code(_title(section), shown, deck_code.lead(part, shown), section))
         elif part in invariants[:1]:
             found += _statements("invariants", _("Invariants"), invariants)
         elif not isinstance(part, nodes.section):
             found += _block_slides(part, section)
         elif "map" not in part["ids"]:  # the map is too detailed for a slide
-            found += _section_slides(part, planted)
+            found += _section_slides(part, planted, used)
     return found
+
+
+def _shows_code(section: nodes.section) -> bool:
+    """A step repeats the code of the chapter's opening, and an `on-slide` replaces code."""
+    is_opening = not isinstance(section.parent, nodes.section)
+    is_composed = any(_has(part, "on-slide") for part in section.children)
+    return not (is_opening or is_composed or "prove-it" in section["ids"])
 
 
 def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
@@ -272,6 +279,8 @@ def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
         lead = [] if INSTRUCTION.match(source) else lead[:1]
     elif len(source.split()) <= MAX_LABEL_WORDS and (more := DESCRIPTION.findall(figure.astext())):
         lead = []
+    elif len(source.split()) <= MAX_LEGEND_WORDS and LEGEND.search(source):
+        more = DESCRIPTION.findall(figure.astext())
     for text in more[:1]:
         lead += opening(nodes.paragraph("", f" {unescape(text)}"), MAX_IDEA_CHARACTERS)
     return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], as_lead(lead))
@@ -282,7 +291,7 @@ def _break(box):
     notes = [n for n in box.children if not isinstance(n, nodes.raw)]
     before, after = _("What breaks in {function}?", function="|").split("|")
     title = [nodes.Text(before), nodes.literal("", box["scope"]), nodes.Text(after)]
-    return Slide("break", title, [raw(box["in_context"])], notes)
+    return Slide("break", title, [raw(deck_abridge.around_change(box["in_context"]))], notes)
 
 
 def _limits(section):

@@ -13,6 +13,7 @@ from itertools import pairwise
 
 LINE = re.compile(r'<(?:span|ins|del) class="x-line(?![^"]*x-comment)')
 FOLDED_COMMENT = re.compile(r'<(span|ins|del) class="x-line[^"]*x-comment[^\n]*\n</\1>')
+COMMENT = re.compile(r'<span class="c1">[^<\n]*</span>')
 PREAMBLE = re.compile(r"//|#include|#pragma|using namespace|namespace\b|\}  // namespace")
 COMFORTABLE_LINES = 16  # beyond this length, comments and other definitions are omitted
 MAX_LINES = 20  # beyond this length, statements are omitted too
@@ -93,6 +94,30 @@ def abridged(rows: list[Row], weights: Mapping[str, float]) -> list[Row]:
     return rows
 
 
+def around_change(excerpt: str) -> str:
+    """Keeps the whole statements around an injected bug, but no comment, which would explain it."""
+    head, rows, tail = split(COMMENT.sub("", excerpt))
+    rows = without_comments(rows)
+    changed = [at for at, row in enumerate(rows) if "x-ctx" not in row.html]
+    if len(changed) in (0, len(rows)):
+        return excerpt  # a constant has no context but its comment
+    if len(rows) > MAX_LINES:
+        cuts = [at for at in range(len(rows)) if _starts_statement(rows, at)] + [len(rows)]
+        if (
+            sum(row.code.endswith(";") for row in rows) <= 1
+        ):  # an enum or a table can be cut after any line
+            cuts = list(range(1, len(rows) + 1))
+        body = cuts[0]
+        start = max((at for at in cuts if at <= changed[0] - 6), default=body)
+        least = max(changed[-1] + 1, start - body + COMFORTABLE_LINES - 1)
+        ends = (at for at in cuts if at >= least and not rows[at - 1].code.endswith(("{", ":")))
+        stop = next(ends, len(rows))
+        start = min([start, *(at for at in cuts if at >= stop + body - COMFORTABLE_LINES)])
+        for span in (slice(stop, len(rows)), slice(body, start)):
+            rows = _omitted(rows, span) if len(rows[span]) > 1 else rows
+    return head + "".join(row.html for row in rows) + tail
+
+
 def _main_members(rows: list[Row], weight: Callable[[list[Row]], float]) -> list[Row]:
     """Keeps the members of a class that matter most, each of them whole."""
     name = _head(rows)
@@ -146,6 +171,8 @@ def _least_missed(rows: list[Row], weight: Callable[[list[Row]], float]) -> slic
                         r.indent < indent for r in rows[first.start - 1 :: saved + 2][:2]
                     )
                     loss = (weight(rows[first.start : stop]) + saved + 1) / min(saved, excess)
+                    if is_block and rows[first.start - 1].code.startswith(("for ", "while ")):
+                        loss *= 10  # a loop means nothing without its body
                     choices.append((loss * (1 if is_block else 3), first.start, stop))
     return slice(*min(choices)[1:]) if choices else None
 

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections import Counter
+from itertools import takewhile
 
 from docutils import nodes
 
@@ -15,6 +16,7 @@ from bookext.deck_text import (
     divided,
     english,
     introduces,
+    opening,
     sentences,
     text_of,
     width,
@@ -33,6 +35,11 @@ REFERS_BACK = re.compile(
     r"|\b(?:makes|to|until|fit) that\b|top of the page|本页|这样的|这种|这些|这一点|这项|同样的"
 )
 CONNECTIVE = re.compile(r"\s+therefore\b|^\s*(?:因此|所以|于是)，?")
+# An opening with one of these words describes something other than the step's solution.
+DETOUR = re.compile(
+    r"\b(?:obvious|naive|simplest|Suppose|following|Figure|[Cc]hapters?|[Uu]ntil (?:now|this))\b"
+)
+SHORT_LINES = 14  # code of this length leaves room for a third line of text
 STOP_WORDS = ("what", "when", "that", "with", "from", "does", "into", "wher", "whic")
 
 
@@ -78,11 +85,43 @@ def _fit(chosen: list[Sentence], characters: float = MAX_LEAD_CHARACTERS) -> boo
 
 
 def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
-    """Returns what the paragraphs next to an excerpt say about its `shown` lines, if anything.
+    """Returns the purpose of a step, and the sentence that introduces its `shown` lines.
 
-    That is the sentence before the excerpt that names its function or leads up to it, or else the
-    opening of a paragraph after the excerpt.
+    The text after an excerpt is about details, so it is the last resort.
     """
+    purpose, introduction = _purpose(excerpt, shown), _introduction(excerpt, shown)
+    if introduction:
+        room = MAX_LEAD_CHARACTERS * (1.4 if _lines(shown) <= SHORT_LINES else 1)
+        first, *rest = introduction
+        said = [text_of(list(map(_without_connective, one))) for one in purpose]
+        new = purpose[: said.index(text_of(first))] if text_of(first) in said else purpose
+        both = ([*why, [nodes.Text(" "), *first], *rest] for why in (new, new[:1]) if why)
+        return next((one for one in both if _fit(one, room)), introduction)
+    after = (next(sentences(paragraph)) for paragraph in _neighbours(excerpt, 1)[:2])
+    details = [[one] for one in after if is_about(one, shown) and not introduces(one)]
+    return purpose or _first_readable(details, excerpt, shown)
+
+
+def _purpose(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
+    """Returns the opening of the excerpt's step, up to a sentence about other code."""
+    before = excerpt.parent.children[: excerpt.parent.index(excerpt)]
+    first = next((part for part in before if isinstance(part, nodes.paragraph)), None)
+    is_step = english(excerpt.parent[0]).startswith("Step ") and not _is_output(excerpt)
+    if first is None or not is_step or DETOUR.search(english(first).split(".\n")[0]):
+        return []
+    caption = code_of(shown.astext().split("<pre")[0].replace("<", " <"))
+    visible = _identifiers(shown) | set(re.findall(r"\w+", caption))
+
+    def belongs(one: Sentence) -> bool:
+        is_aside = introduces(one) or re.search(r"[Cc]hapter\s\d|\d\s*章", text_of(one))
+        return not is_aside and set(_names(one)[:1]) <= visible
+
+    found = list(takewhile(belongs, opening(first)))
+    return _first_readable([found, found[:1]], excerpt, shown) if found else []
+
+
+def _introduction(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
+    """Returns the sentence before an excerpt that names its function or leads up to it."""
     choices: list[list[Sentence]] = []
     present = _identifiers(shown) | _subjects(shown)
     for paragraph in _neighbours(excerpt, -1)[:1]:
@@ -102,8 +141,13 @@ def lead(excerpt: nodes.Element, shown: nodes.Node) -> list[Sentence]:
             is_short = _fit(alone, MAX_LEAD_CHARACTERS / 6)
             needs_reason = is_short or CONNECTIVE.search(text_of(every[at]))
             choices += [pair, alone] if needs_reason and (at == 1 or is_short) else [alone, pair]
-    after = (next(sentences(paragraph)) for paragraph in _neighbours(excerpt, 1)[:2])
-    choices += [[one] for one in after if is_about(one, shown) and not introduces(one)]
+    return _first_readable(choices, excerpt, shown)
+
+
+def _first_readable(
+    choices: list[list[Sentence]], excerpt: nodes.Element, shown: nodes.Node
+) -> list[Sentence]:
+    present = _identifiers(shown) | _subjects(shown)
     for first, *rest in filter(_fit, choices):
         named = {name for one in (first, *rest) for name in _names(one)}
         if not REFERS_BACK.search(text_of(first)) and named & _subjects(excerpt) <= present:
@@ -172,8 +216,8 @@ def _quoted(paragraphs: list[nodes.paragraph]) -> list[str]:
 def _is_subject(node: nodes.Node, section: nodes.section) -> bool:
     """Whether the excerpt needs little shortening, and defines a function that the section's first
     paragraph names and that shares a word with the section's title."""
-    opening = [part for part in section.children if isinstance(part, nodes.paragraph)][:1]
-    names = set(_quoted(opening))
+    first = [part for part in section.children if isinstance(part, nodes.paragraph)][:1]
+    names = set(_quoted(first))
     is_named = any(_title_matches(nodes.Text(name), section) for name in names & _subjects(node))
     return is_named and LINES.start <= _lines(node) <= 1.5 * MAX_LINES
 
@@ -192,8 +236,11 @@ def shortened(excerpt: nodes.Element) -> nodes.Node:
     return _joined(head, kept, tail)
 
 
-def is_fragmented(shown: nodes.Node) -> bool:
-    return shown.astext().count(f" {deck_abridge.GAP}\n") > 1
+def is_hard_to_follow(excerpt: nodes.Element, shown: nodes.Node) -> bool:
+    """Whether the code has many gaps, or the paragraph before it does not mention it."""
+    named = set(_quoted(_neighbours(excerpt, -1)[:1])) & (_identifiers(shown) | _subjects(shown))
+    is_mentioned = named or _is_explained(excerpt)
+    return not is_mentioned or shown.astext().count(f" {deck_abridge.GAP}\n") > 1
 
 
 def etcd_parts(listing: nodes.Node) -> list[nodes.Node]:

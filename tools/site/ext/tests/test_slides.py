@@ -11,7 +11,7 @@ from docutils import nodes
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
-from bookext import deck, deck_answers, deck_primer, deck_text, slides  # noqa: E402
+from bookext import deck, deck_abridge, deck_answers, deck_primer, deck_text, slides  # noqa: E402
 from bookext.nodes import make, raw  # noqa: E402
 
 
@@ -28,7 +28,7 @@ def planted(line):
         nodes.paragraph("", "because"),
         classes=["b-break"],
         scope="vote",
-        in_context="<figure>void vote() {</figure>",
+        in_context=excerpt("void vote() {").astext(),
     )
 
 
@@ -95,7 +95,7 @@ def test_a_long_class_keeps_the_whole_method_that_the_text_explains():
 
 def test_slides_keep_the_order_of_the_page():
     before, after = (make("figure", raw("<svg/>"), class_="picture") for _ in range(2))
-    assert kinds(step_of(before, excerpt(*"abc"), after)) == ["picture", "code", "picture"]
+    assert kinds(step_of(before, "Look:", excerpt(*"abc"), after)) == ["picture", "code", "picture"]
 
 
 @pytest.mark.parametrize(
@@ -110,6 +110,20 @@ def test_slides_keep_the_order_of_the_page():
 )
 def test_a_lead_is_about_the_code_and_can_be_read_alone(texts, expected):
     assert text_of(step_of(*texts, excerpt(*"abc"))[0].lead) == expected
+
+
+def test_a_lead_states_the_purpose_of_the_step_rather_than_a_detail():
+    code, detail = excerpt(*"abc"), "``b`` is signed."
+    assert text_of(step_of("Logs differ.", code, detail)[0].lead) == "Logs differ."
+    assert text_of(step_of("Logs differ.", "Search:", code)[0].lead) == "Logs differ. Search:"
+
+
+def test_an_injected_bug_is_shown_among_whole_statements_without_comments():
+    calls = ["  call(a,", "       b);"] * 12
+    lines = ["void f() {", *calls, "  // Must be 1.", "  size = 0;", *calls, "}"]
+    html = re.sub(r"x-add(?![^\n]*size)", "x-ctx", excerpt(*lines).astext())
+    shown = deck_abridge.code_of(deck_abridge.around_change(html)).splitlines()
+    assert shown == ["void f() {", "  ⋯", *calls[:6], "  size = 0;", *calls[:8], "  ⋯"]
 
 
 def test_a_step_is_not_introduced_by_a_sentence_about_other_code():

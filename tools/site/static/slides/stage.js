@@ -22,14 +22,14 @@
     stage.querySelector('.play-bar [type="range"]')?.dispatchEvent(new Event("input"));
 
   /** The list items for the lines that best explain how the run reached a position. */
-  const keyLines = (run, position, cited) => {
+  const keyLines = (run, position, cited, isQuestion) => {
     const lines = run.events.slice(0, position).map(({ kind, lane }, at) => {
       const line = at + 1;
       const isCurrent = line === position && kind !== "log";
-      return {
-        line,
-        weight: isCurrent || cited.includes(line) ? 99 : WEIGHTS[lane ? kind : "story"],
-      };
+      // The narration that has only just begun tells what happens next.
+      const isSpoiler = isQuestion && !lane && line === position - 1;
+      const usual = isSpoiler ? 0 : WEIGHTS[lane ? kind : "story"];
+      return { line, weight: isCurrent || cited.includes(line) ? 99 : usual };
     });
     const rank = ({ line, weight }) => 6 * weight + line;
     return lines
@@ -54,7 +54,8 @@
       const show = player.show.bind(player);
       player.show = (position) => {
         show(position);
-        list.replaceChildren(...keyLines(player.run, position, cited));
+        const isQuestion = position === Number(stage.dataset.at);
+        list.replaceChildren(...keyLines(player.run, position, cited, isQuestion));
       };
       scene.append(list);
     }
