@@ -63,7 +63,8 @@ TEST_F(Reads, AreConfirmedUpToTheNumberThatAMajorityHasReached) {
   addReads("b");
   const base::Bytes second = reads.heartbeatCtx();
   addReads("c");
-  acknowledge({1}, reads.heartbeatCtx());
+  const base::Bytes third = reads.heartbeatCtx();
+  acknowledge({1}, third);
   acknowledge({2}, second);
   acknowledge({3}, first);
   EXPECT_EQ(confirmed(), "a")
@@ -71,6 +72,10 @@ TEST_F(Reads, AreConfirmedUpToTheNumberThatAMajorityHasReached) {
   acknowledge({4}, second);
   EXPECT_EQ(confirmed(), "b")
       << "the voters have acknowledged 3, 2, 2 and 1, so a majority has reached read 2";
+  ASSERT_EQ(confirmed(), "") << "confirmedReads_ must count both returned reads";
+  acknowledge({2, 3}, third);
+  EXPECT_EQ(confirmed(), "c")
+      << "a majority has reached read 3, and exactly two reads have left the queue";
 }
 
 TEST_F(Reads, NeedBothHalvesOfAJointConfiguration) {
