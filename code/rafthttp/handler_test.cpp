@@ -202,6 +202,8 @@ TEST(ConnectionThreads, RetriesWhenThreadCreationFails) {
     room.recv();
     threads.enqueue([served, counter = CopyCounter(copies)] { served.send({}); });
   });
+  // `eventually` needs the timer thread, which cannot start while thread creation fails.
+  (void)csp::after(std::chrono::milliseconds(1)).recv();
   pthread_attr_t usual;
   pthread_getattr_default_np(&usual);
   pthread_attr_t huge = usual;
