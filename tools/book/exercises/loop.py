@@ -320,8 +320,8 @@ def _unheard(exercise: Exercise) -> None:
     beside.pop(workspace.BRIEF)
     for path in changed(exercise, beside):
         terminal.line(
-            f"{shown(exercise.workspace / path)} was edited, but the check uses the exercise's "
-            "original file and ignores this copy.",
+            f"{shown(exercise.workspace / path)} was edited or is from an earlier release. The "
+            f"check ignores this copy, and uses the current file in {shown(exercise.path)}.",
             "yellow",
         )
     if edited := _edited_code():

@@ -328,9 +328,7 @@ def test_a_hunt_from_start_to_solution(hunt, capsys):
     # The copy of the test in the workspace decides nothing, and that is said.
     (hunt.workspace / "test.cpp").write_text("TEST(Check, Stops) {}")
     assert not loop.check(hunt)
-    assert (
-        "test.cpp was edited, but the check uses the exercise's original" in capsys.readouterr().out
-    )
+    assert "test.cpp was edited or is from an earlier release" in capsys.readouterr().out
     # Mended, but the invariant is not named yet.
     code = hunt.workspace / "code/base/check.hpp"
     code.write_text(code.read_text().replace(" || true", ""))
