@@ -321,7 +321,7 @@ def _unheard(exercise: Exercise) -> None:
     for path in changed(exercise, beside):
         terminal.line(
             f"{shown(exercise.workspace / path)} was edited or is from an earlier release. The "
-            f"check ignores this copy, and uses the current file in {shown(exercise.path)}.",
+            "check ignores this copy, and uses the current file under exercises/.",
             "yellow",
         )
     if edited := _edited_code():
