@@ -16,6 +16,8 @@ from book.common.paths import ROOT
 from weave.story import load
 
 MAX_WORDS = 90  # of prose on one slide
+MAX_CAPTION_WORDS = 35  # above code
+MAX_CODE_LINES = 16
 LEAD = "div/p[@class='s-lead']"
 
 
@@ -28,7 +30,7 @@ def check(_: Context) -> Outcome:
     errors = []
     for name in names:
         deck = _read(pages.PAGES / "slides" / name)
-        faults = list(wordy_slides(deck))
+        faults = list(crowded_slides(deck))
         if name in chapters:
             faults += problems(_read(pages.PAGES / "chapters" / name), deck)
         errors += [f"slides/{name}: {fault}" for fault in faults]
@@ -64,11 +66,17 @@ def _text(element: Any, path: str) -> str:
     return " ".join("".join(part.text_content() for part in element.xpath(path)).split())
 
 
-def wordy_slides(deck: str) -> Iterator[str]:
+def crowded_slides(deck: str) -> Iterator[str]:
     prose = "div//p[not(ancestor::figure or ancestor::*[contains(@class, 'b-walk')])]"
     for slide in _parsed(deck).xpath("//div/section"):
         if (words := sum(len(_text(p, ".").split()) for p in slide.xpath(prose))) > MAX_WORDS:
             yield f"“{_text(slide, 'h2')}” has {words} words: shorten or divide its paragraph"
+        if code := slide.xpath("div//pre[not(ancestor::*[@class='s-stage'])]"):
+            title, words = _text(slide, "h2"), len(_text(slide, LEAD).split())
+            if (lines := len(code[0].text_content().splitlines())) > MAX_CODE_LINES:
+                yield f"“{title}” has {lines} lines: select at most {MAX_CODE_LINES} with on-slide"
+            if words > MAX_CAPTION_WORDS:
+                yield f"“{title}” has {words} words above its code: use at most {MAX_CAPTION_WORDS}"
 
 
 def problems(chapter: str, deck: str) -> Iterator[str]:
@@ -95,10 +103,10 @@ def _outline(page: Any, deck: Any) -> Iterator[str]:
     titles = {_text(title, ".") for title in deck.xpath("//h2")}
     for step in (_text(heading, ".").rstrip("§") for heading in page.xpath("//section[p[2]]/h3")):
         if step.startswith("Step ") and step not in titles:
-            yield f"has no slide for “{step}”: state its points in an on-slide"
+            yield f"has no slide for “{step}”: write an on-slide"
     if page.xpath("//*[@id='what-it-does-not-guarantee']") and "limits" not in kinds:
         yield "lacks the limits: start two of their paragraphs with a sentence in bold"
-    if len(page.xpath("//details[@class='question']")) != kinds.count("check"):
+    if len(page.xpath("//details[@class='question']")) != kinds.count("check") + kinds.count("ask"):
         yield "lacks a question of the self-check"
 
 
@@ -109,7 +117,10 @@ def _scenes(page: Any, deck: Any) -> Iterator[str]:
         end = len(set(figure.xpath(".//@data-seq")))
         pause = int(figure.find("raft-scene").get("until", end))
         wanted = [pause, end] if figure.xpath("p[@class='scene-question']") else [end]
-        if [_lines_shown(slide, end) for slide in slides] != wanted:
+        shown = [_lines_shown(slide, end) for slide in slides]
+        if slides and slides[-1].xpath("div/div[@class='s-stage']"):
+            shown[-1] = max(shown[-1], end)  # a run that plays may rest at any of its lines
+        if shown != wanted:
             yield f"{name} must be shown up to its question, and then whole"
         elif len(slides) > 1 and _text(slides[0], "h2") == _text(slides[1], "h2"):
             yield f"the title “{_text(slides[0], 'h2')}” answers a scene's question too early"
@@ -126,22 +137,16 @@ def _code(page: Any, deck: Any) -> Iterator[str]:
         title, code = _text(slide, "h2"), _text(slide, "div//pre")
         for excerpt in (page.get_element_by_id(name) for name in slide.xpath("div/figure/@id")):
             block = [excerpt, *excerpt.xpath("ancestor::div[ancestor::section]")][:2][-1]
-            near = "preceding-sibling::p[position() < 3] | following-sibling::p[position() < 3]"
-            near += " | ../p[1]"  # the step's opening
-            if not _words(_text(slide, LEAD)) <= _words(_text(block, near)):
-                yield f"“{title}” has a sentence that is not next to its code"
             for offer in block.xpath("preceding-sibling::*[1][contains(@class, 'try-first')]"):
                 exercise = offer.xpath("substring-after(.//@href, '#exercise-')")
                 is_defined = re.search(rf"\b{_text(offer, 'code')}\([^;()]*\)( const)? {{", code)
                 if is_defined and exercise not in _text(slide, "div//figcaption"):
                     yield f"“{title}” shows the answer to {exercise}, but does not say so"
     for slide in _of_kind(deck, "break"):
-        if not _text(slide, "h2//code") or not slide.xpath(".//*[contains(@class, 'x-ctx')]"):
-            yield "asks what breaks, but does not show the function around the line"
-
-
-def _words(text: str) -> set[str]:
-    return set(re.findall(r"\w+", text))
+        if not slide.xpath(f"{LEAD} | .//*[contains(@class, 'x-ctx')]"):
+            yield f"“{_text(slide, 'h2')}” does not show the function around the line, or a caption"
+        if not slide.xpath(".//del"):
+            yield f"“{_text(slide, 'h2')}” omits the line that the bug changes"
 
 
 def _order(page: Any, deck: Any) -> Iterator[str]:

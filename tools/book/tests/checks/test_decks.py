@@ -24,7 +24,8 @@ DECK = """<div>
 <section class="s-code"><h2>Step 1: Vote</h2><div><p class="s-lead">Time passes:</p>
 <figure id="tick"><figcaption>clock</figcaption><pre>void tick() {</pre></figure></div></section>
 <section class="s-limits"></section><section class="s-check"></section>
-<section class="s-break"><h2>What breaks in <code>f</code>?</h2><i class="x-ctx"></i></section>
+<section class="s-break"><h2>What breaks in <code>f</code>?</h2><i class="x-ctx"></i><del></del>
+</section>
 </div>"""
 
 
@@ -42,12 +43,12 @@ def test_a_complete_deck_passes():
         ("Step 1: Vote", "Prove it", "no slide for “Step 1: Vote”"),
         ("s-limits", "s-card", "lacks the limits"),
         ("s-check", "s-card", "lacks a question of the self-check"),
-        ("Time passes:", "Figure 7 has logs.", "not next to its code"),
         ("clock", "", "shows the answer to clock"),
         ('"logs"', '"timer"', "order of code and pictures"),
         ('<g data-seq="1"></g>', "", "and then whole"),
         ('data-at="1"', "", "up to its question"),
         ("x-ctx", "x-add", "does not show the function"),
+        ("<del></del>", "", "omits the line that the bug changes"),
         ("A question", "The vote is lost", "too early"),
     ],
 )
@@ -56,10 +57,18 @@ def test_a_fault_is_reported(old, new, fault):
     assert fault in found
 
 
-def test_pasted_prose_is_reported():
-    assert list(decks.wordy_slides(DECK)) == []
-    [found] = decks.wordy_slides(DECK.replace("One vote.", "word " * 100))
-    assert "has 100 words" in found
+@pytest.mark.parametrize(
+    "old, new, fault",
+    [
+        ("One vote.", "word " * 100, "has 100 words"),
+        ("Time passes:", "word " * 36, "has 36 words above its code"),
+        ("void tick() {", "tick();\n" * 17, "has 17 lines"),
+    ],
+)
+def test_a_crowded_slide_is_reported(old, new, fault):
+    assert list(decks.crowded_slides(DECK)) == []
+    [found] = decks.crowded_slides(DECK.replace(old, new))
+    assert fault in found
 
 
 @pytest.mark.parametrize("translated, faults", [(DECK, 0), (DECK.replace("s-limits", "s-code"), 1)])

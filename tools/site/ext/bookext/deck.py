@@ -1,8 +1,8 @@
 """Selects the content of a chapter's lecture slides from the chapter's doctree.
 
 A deck has the chapter's opening paragraph (its `:promise:`), the scenes with their questions, the
-chapter's question, the key idea, the pictures, the invariants, etcd's call path, each step with its
-most important code, the limits of the guarantees, the `break-it` blocks, the self-check and the
+chapter's question, the key idea, the pictures, the invariants, etcd's call path, what `on-slide`
+selects from each step, the limits of the guarantees, the `break-it` blocks, the self-check and the
 summary. The other text becomes speaker notes. The check `slides` tests every deck.
 """
 
@@ -11,27 +11,27 @@ from dataclasses import dataclass, field, replace
 from html import unescape
 
 from docutils import nodes
+from sphinx.util import logging
 
-from bookext import deck_abridge, deck_code, deck_scene
+from bookext import deck_code, deck_scene, deck_walk
 from bookext.deck_text import (
-    Sentence,
     as_lead,
     as_paragraph,
     asks,
     divided,
     english,
-    english_words,
     opening,
     sentences,
     text_of,
+    words_in,
 )
 from bookext.nodes import element, raw
 from weave.pages.words import _
 
 MAX_WORDS = 80  # of invariants or of the summary, on one slide
+MAX_RUNNING_WORDS = 28  # about two lines
 MAX_IDEA_CHARACTERS = 300
 MAX_ANSWER_CHARACTERS = 310
-MAX_WALK_LINES = 11  # the most lines of a call path on one slide
 CITED_LINES = re.compile(
     r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
 )
@@ -42,15 +42,19 @@ LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a 
 INSTRUCTION = re.compile(r"(?:Click|Drag|Move|Select|Step through)\b")  # needs a figure's controls
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
 DESCRIPTION = re.compile(r'<svg [^>]*?(?:aria-label="|><title [^>]*>)([^"<]*)')
+EXCERPT = re.compile('<figure class="excerpt')  # a folded excerpt starts with its fold
+LABELLED = re.compile(r"\*\*[^*]+\.\*\*")  # a paragraph that opens with a heading in bold
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
+
+logger = logging.getLogger(__name__)
 
 
 @dataclass
 class Slide:
     """One slide. Its title, content and speaker notes are lists of the page's nodes."""
 
-    # "first" is the title slide, "card" the summary, "check" a self-check question, "walk" a call
-    # path, and "break" an injected bug.
+    # "first" is the title slide, "card" the summary, "check" a self-check question, "ask" a
+    # question about a picture, "walk" a call path, and "break" an injected bug.
     kind: str
     title: list = field(default_factory=list)
     shown: list = field(default_factory=list)
@@ -61,8 +65,7 @@ class Slide:
 def slides(page):
     """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
-    injected = [node.astext() for node in chapter.findall(nodes.raw) if "x-broken" in node.astext()]
-    return [title_slide(chapter), *_section_slides(chapter, injected, [])]
+    return [title_slide(chapter), *_section_slides(chapter, [])]
 
 
 def numbered(series: list[Slide]) -> list[Slide]:
@@ -91,42 +94,44 @@ def title_slide(chapter):
     return Slide("first", _title(chapter), promise(chapter), notes.children[1:2] if notes else [])
 
 
-def _section_slides(section, planted, used):
+def _section_slides(section, used):
     """Returns the slides of a section and of its subsections, without the `used` parts."""
-    found, parts = [], section.children
+    found, parts = cued(section, []), section.children  # only reports a misplaced cue
     invariants = [n for n in parts if _has(n, "b-invariant")]
-    excerpt = question = None
+    question = None
     if "the-problem" in section["ids"] + section.parent["ids"] and _question(section)[0]:
         question = parts[_question(section)[0]]
         idea, used = _idea(section)
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _prose(section)))
-    elif _shows_code(section):
-        excerpt = deck_code.best_excerpt(section, planted)
     for part in parts:
         if part in used:
             continue
         if part is question:
             found += [Slide("question", _question(section)[1], [], _prose(section)), *idea]
-        elif part is excerpt:
-            shown = deck_code.shortened(part)
-            has_picture = any(_is(one, "figure", "picture") for one in parts)
-            if not (has_picture and deck_code.is_hard_to_follow(part, shown)):
-                found.append(_code(_title(section), shown, deck_code.lead(part, shown), section))
         elif part in invariants[:1]:
             found += _statements("invariants", _("Invariants"), invariants)
+        elif _is(part, "figure", "scene"):
+            found += _scene(part)
         elif not isinstance(part, nodes.section):
-            found += _block_slides(part, section)
+            found += cued(part, _block_slides(part, section))
         elif "map" not in part["ids"]:  # the map is too detailed for a slide
-            found += _section_slides(part, planted, used)
+            found += _section_slides(part, used)
     return found
 
 
-def _shows_code(section: nodes.section) -> bool:
-    """A step repeats the code of the chapter's opening, and an `on-slide` replaces code."""
-    is_opening = not isinstance(section.parent, nodes.section)
-    is_composed = any(_has(part, "on-slide") for part in section.children)
-    return not (is_opening or is_composed or "prove-it" in section["ids"])
+def cued(part: nodes.Element, found: list[Slide]) -> list[Slide]:
+    """Gives a block's only slide the title and the sentences of the block's cue."""
+    if not (cue := part.get("cue")):
+        return found
+    if len(found) != 1:
+        logger.warning("on-slide: the next block has no slide to caption", location=cue)
+        return found
+    slide, lead = found[0], as_lead(list(sentences(cue[1])))
+    if slide.kind == "check":
+        return [replace(slide, title=[*lead, nodes.Text(" "), *slide.title])]
+    lead += [nodes.Text(" "), *slide.lead] if slide.kind == "ask" else []
+    return [replace(slide, title=cue[0].children or slide.title, lead=lead)]
 
 
 def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
@@ -135,19 +140,44 @@ def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
     if _has(part, "b-walk"):
         return _walk(part, section)
     if _has(part, "b-etcd"):
-        return _etcd_listing(part, section)
-    if _is(part, "figure", "scene"):
-        return _scene(part)
+        figure, *caption = part.children
+        title, lead = [nodes.Text(_("In etcd’s source"))], opening(caption[0]) if caption else []
+        return [Slide("code", title, _cut(figure.astext(), part), _prose(section), as_lead(lead))]
+    if "cue" in part and isinstance(part, nodes.raw) and EXCERPT.match(part.astext()):
+        return [Slide("code", _title(section), _cut(part.astext(), part), _prose(section))]
+    if "cue" in part and (_has(part, "b-run") or isinstance(part, nodes.literal_block)):
+        return [Slide("code", _title(section), [part], _prose(section))]
     if _is(part, "figure", "picture"):
         return [_picture(part, section)]
     if _has(part, "b-break"):
         return [_break(part)]
     if _is(part, "details", "question"):
-        return [Slide("check", as_lead(list(sentences(part[0]))), [], part.children[1:])]
+        return [_check(part, section)]
     if card := next((n for n in part.findall(element) if _is(n, "section", "card")), None):
-        points = [_labelled(one) for one in card.children if not LINKS.match(english(one))]
+        points = [one for one in card.children if not LINKS.match(english(one))]
         return _statements("card", text_of(_title(section)), points)
     return []
+
+
+def _cut(excerpt: str, block: nodes.Element) -> list[nodes.Node]:
+    """Returns the lines of an excerpt that the block's cue selects."""
+    cue = block.get("cue")
+    options = (cue["show"], cue["omit"], cue["mark"]) if cue else ()
+    try:
+        return [raw(deck_code.cut(excerpt, *options))]
+    except deck_code.BadSelection as error:
+        logger.warning("on-slide: %s", error, location=cue)
+        return [raw(deck_code.cut(excerpt))]
+
+
+def _check(question: nodes.Element, section: nodes.section) -> Slide:
+    """Returns a question's slide. A question directly after a picture needs that picture."""
+    asked, answer = as_lead(list(sentences(question[0]))), question.children[1:]
+    before = section[section.index(question) - 1]
+    if _is(before, "figure", "picture"):
+        title = [nodes.Text(_("A question about this picture"))]
+        return Slide("ask", title, [drawing(before)], answer, asked)
+    return Slide("check", asked, [], answer)
 
 
 def _idea(section: nodes.section) -> tuple[list[Slide], list[nodes.Element]]:
@@ -179,14 +209,8 @@ def _idea(section: nodes.section) -> tuple[list[Slide], list[nodes.Element]]:
     if _has(after[0], "on-slide"):
         lead = [[nodes.Text(" "), *item[0].children] for item in after[0][1]]
         used.append(after[0])
-    return [Slide("idea", [nodes.Text(_("The key idea"))], shown, paragraphs, as_lead(lead))], used
-
-
-def _code(
-    title: list[nodes.Node], shown: nodes.Node, lead: list[Sentence], section: nodes.section
-) -> Slide:
-    code = deck_code.highlighted(shown, lead)
-    return Slide("code", title, [code], _prose(section), as_lead(lead))
+    found = [Slide("idea", [nodes.Text(_("The key idea"))], shown, paragraphs, as_lead(lead))]
+    return cued(picture, found) if shown else found, used
 
 
 def composed(block: nodes.Element, section: nodes.section) -> Slide:
@@ -200,41 +224,26 @@ def composed(block: nodes.Element, section: nodes.section) -> Slide:
 
 
 def _walk(walk: nodes.Element, section: nodes.section) -> list[Slide]:
-    """Returns the slides of a call path. A long path is split at hand-offs between goroutines."""
     caption, *parts, _key = walk.children
-    legs: list[list[nodes.Element]] = [[]]
-    for part in parts:
-        legs[-1].append(part.deepcopy())
-        if _has(part, "walk-hand-off"):
-            legs.append([])
-    found = []
-    for group in divided(legs, _walk_lines, MAX_WALK_LINES):
-        box = nodes.container("", *(part for leg in group for part in leg), classes=walk["classes"])
-        title = [nodes.Text(_("How etcd does it"))]
-        found.append(Slide("walk", title, [box], _prose(section), caption.children))
-    return numbered(found)
-
-
-def _walk_lines(parts: list[nodes.Element]) -> int:
-    return sum(1 for part in parts for _line in part.findall(nodes.paragraph))
-
-
-def _etcd_listing(box: nodes.Element, section: nodes.section) -> list[Slide]:
-    figure, *caption = box.children
-    title, lead = [nodes.Text(_("In etcd’s source"))], opening(caption[0]) if caption else []
-    return numbered([_code(title, part, lead, section) for part in deck_code.etcd_parts(figure)])
-
-
-def _labelled(point: nodes.Element) -> nodes.Element:
-    """Marks a point of the summary that opens with a heading in bold."""
-    copy = point.deepcopy()
-    copy["classes"] += ["s-labelled"] if re.match(r"\*\*[^*]+\.\*\*", english(point)) else []
-    return copy
+    title = [nodes.Text(_("How etcd does it"))]
+    boxes = (nodes.container("", *g, classes=walk["classes"]) for g in deck_walk.groups(parts))
+    return numbered([Slide("walk", title, [b], _prose(section), caption.children) for b in boxes])
 
 
 def _statements(kind: str, title: str, blocks: list[nodes.Element]) -> list[Slide]:
-    groups = divided(blocks, english_words, MAX_WORDS)
-    return numbered([Slide(kind, [nodes.Text(title)], group) for group in groups])
+    groups = divided(blocks, words_in, MAX_WORDS)
+    return numbered([Slide(kind, [nodes.Text(title)], list(map(_lined, g))) for g in groups])
+
+
+def _lined(block: nodes.Element) -> nodes.Element:
+    """Starts each sentence of a long or labelled statement on a line of its own."""
+    copy = block.deepcopy()
+    for paragraph in list(copy.findall(nodes.paragraph)):
+        source = english(paragraph)
+        if len(source.split()) > MAX_RUNNING_WORDS or LABELLED.match(source):
+            paragraph[:] = as_lead(list(sentences(paragraph)))
+            paragraph["classes"].append("s-lined")
+    return copy
 
 
 def _scene(figure: nodes.Element) -> list[Slide]:
@@ -253,9 +262,15 @@ def _scene(figure: nodes.Element) -> list[Slide]:
         return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
 
     said = opening(answer[0], MAX_ANSWER_CHARACTERS) if answer else []
-    for first in said[:1]:
+    rest = None
+    if cue := figure.get("cue"):
+        said, outcome = list(sentences(cue[1])), cue[0].astext() or outcome
+        rest = next((int(line) for line in cue["show"] if line.isdecimal()), None)
+        if cue["omit"] or cue["mark"] or len(cue["show"]) != (rest is not None):
+            logger.warning("on-slide: a scene takes only one line number, in :show:", location=cue)
+    for first in said[:1] if answer else []:
         first.insert(0, nodes.inline("", _("The answer"), classes=["s-label"]))
-    found = [slide(outcome, as_lead(said), None)]
+    found = [slide(outcome, as_lead(said), rest)]
     if question:
         asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
         found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
@@ -291,7 +306,7 @@ def _break(box):
     notes = [n for n in box.children if not isinstance(n, nodes.raw)]
     before, after = _("What breaks in {function}?", function="|").split("|")
     title = [nodes.Text(before), nodes.literal("", box["scope"]), nodes.Text(after)]
-    return Slide("break", title, [raw(deck_abridge.around_change(box["in_context"]))], notes)
+    return Slide("break", title, _cut(box["in_context"], box), notes)
 
 
 def _limits(section):

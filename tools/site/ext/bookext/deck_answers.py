@@ -6,7 +6,7 @@ import re
 from collections.abc import Iterable, Iterator
 
 from book.exercises.model import Exercise
-from bookext.deck_abridge import code_of
+from bookext.deck_code import code_of
 from weave.trees.history import History
 
 FILE = re.compile(r'class="x-file">(?:<a [^>]*>)?([^<]+)')

@@ -1,31 +1,52 @@
-"""The directive `on-slide`: what a slide says in place of prose that cannot be cut automatically.
+"""The directive `on-slide`: what a slide says in place of the page's prose. No page shows it.
 
-The content is a short list, or a picture with its caption. The page itself does not show it.
+A list or a picture is a slide of its own. A paragraph is a *cue*: it captions the slide of the next
+block, and its options select that block's lines.
 """
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Any, ClassVar
 
 from docutils import nodes
+from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 
 from bookext.directives import Boxed
 from bookext.nodes import make
 
+OPTIONS = ("show", "omit", "mark")
+
 
 class on_slide(nodes.General, nodes.Element):
-    """Its children are the slide's title and its content."""
+    """Its children are the slide's title and its content. Each option is a list of lines."""
 
 
 class OnSlide(Boxed):
     """The argument is the slide's title, by default the title of the section."""
 
+    option_spec: ClassVar = dict.fromkeys(OPTIONS, directives.unchanged_required)
+
     def run(self) -> list[nodes.Node]:
         body = self.body()
-        if len(body) != 1 or not (isinstance(body[0], nodes.bullet_list) or body[0].get("tag")):
-            raise self.error("on-slide needs one bullet list or one picture as its content")
-        return [on_slide("", make("span", *self.title()), *body, classes=["on-slide"])]
+        kinds = nodes.paragraph | nodes.bullet_list
+        if len(body) != 1 or not (isinstance(body[0], kinds) or body[0].get("tag")):
+            raise self.error("on-slide needs one paragraph, bullet list or picture as its content")
+        if self.options and not isinstance(body[0], nodes.paragraph):
+            raise self.error("an on-slide with options needs a paragraph as its content")
+        options = {name: self.options.get(name, "").splitlines() for name in OPTIONS}
+        node = on_slide("", make("span", *self.title()), *body, classes=["on-slide"], **options)
+        self.set_source_info(node)
+        return [node]
+
+
+def attach_cues(app: Sphinx | None, doctree: nodes.Element, page: str) -> None:
+    """Moves each cue out of the page, into the attribute `cue` of the block that it captions."""
+    for cue in [n for n in doctree.findall(on_slide) if isinstance(n[1], nodes.paragraph)]:
+        following = cue.parent.children[cue.parent.index(cue) + 1 :]
+        # An excerpt may start with paragraphs that offer its exercises.
+        next((n for n in following if n.get("tag") != "p"), cue.parent)["cue"] = cue
+        cue.parent.remove(cue)
 
 
 def _omit(translator: Any, node: nodes.Node) -> None:
@@ -36,3 +57,4 @@ def setup(app: Sphinx) -> None:
     omitted = (_omit, None)
     app.add_node(on_slide, html=omitted, latex=omitted, text=omitted)
     app.add_directive("on-slide", OnSlide)
+    app.connect("doctree-resolved", attach_cues, priority=200)  # before etcd's listings move

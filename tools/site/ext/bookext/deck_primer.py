@@ -14,21 +14,15 @@ from itertools import groupby
 
 from docutils import nodes
 
-from bookext import deck, deck_code, deck_scene
+from bookext import deck, deck_scene
 from bookext.deck import Slide
-from bookext.deck_text import (
-    as_lead,
-    as_paragraph,
-    divided,
-    english_words,
-    introduces,
-    sentences,
-)
+from bookext.deck_text import as_paragraph, divided, introduces, sentences, words_in
 from bookext.nodes import element
 
 # The sections that only a reader of the page needs.
 OMITTED = {"write-the-code", "where-to-go-next", "from-your-file-to-etcd"}
 MAX_RULE_WORDS = 75
+MAX_LINES = 16
 DESCRIPTION = re.compile(r'<cluster-run [^>]*?aria-label="([^"]*)"')
 
 
@@ -51,7 +45,7 @@ def _kind(part: nodes.Element) -> str:
     if isinstance(part, element):
         return "scene" if "scene" in part["attrs"].get("class", "").split() else ""
     if isinstance(part, nodes.literal_block) or "b-run" in part["classes"]:
-        return "code"
+        return "code" if "cue" in part else ""
     if isinstance(part, nodes.definition_list):
         return "rules"
     return "points" if "on-slide" in part["classes"] else ""
@@ -73,7 +67,8 @@ def _section_slides(section: nodes.section) -> Iterator[Slide]:
             lead = before.children if introduces([before]) else []
             yield from deck.numbered([Slide(kind, title, r, notes, lead) for r in _rules(items)])
         elif kind == "scene":
-            yield from (_run(part, notes) for part in parts)
+            for part in parts:
+                yield from deck.cued(part, [_run(part, notes)])
         else:
             for part in parts:
                 yield from _listings(part, title, notes)
@@ -81,7 +76,7 @@ def _section_slides(section: nodes.section) -> Iterator[Slide]:
 
 def _rules(items: list[nodes.Element]) -> Iterator[list[nodes.Node]]:
     """Yields the content of each slide: names of functions, each above its rule as a list."""
-    for group in divided(items, english_words, MAX_RULE_WORDS):
+    for group in divided(items, words_in, MAX_RULE_WORDS):
         yield [_rule(*item.children) for item in group]
 
 
@@ -105,10 +100,7 @@ def _listings(
     """Returns a listing's slides. A long listing is divided at its blank lines."""
     block = next(part.findall(nodes.literal_block))
     pieces = block.astext().split("\n\n")
-    groups = divided(pieces, lambda piece: piece.count("\n") + 2, deck_code.MAX_LINES)
+    groups = divided(pieces, lambda some: "\n\n".join(some).count("\n") + 1, MAX_LINES)
     texts = ["\n\n".join(group) for group in groups]
-    shown = [nodes.literal_block(text, text, language=block["language"]) for text in texts]
-    found = [Slide("code", title, [one], notes) for one in shown]
-    found[0].lead = as_lead(deck_code.lead(part, shown[0]))
-    is_measurement = "b-run" in part["classes"]
-    return [] if is_measurement and not found[0].lead else deck.numbered(found)
+    shown = (nodes.literal_block(text, text, language=block["language"]) for text in texts)
+    return deck.numbered([deck.cued(part, [Slide("code", title, [s], notes)])[0] for s in shown])

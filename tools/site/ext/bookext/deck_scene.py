@@ -22,7 +22,10 @@ CLUSTER = re.compile(r'<raft-scene (?:[^">]|"[^"]*")*? cluster\b')
 
 
 class chart(nodes.Element):
-    """The first `lines` lines of the chart of `scene`, or all of them if `lines` is None."""
+    """The first `lines` lines of the chart of `scene`, or all of them if `lines` is None.
+
+    The lines in `cited` are highlighted.
+    """
 
 
 def stage(figure: nodes.Element, at: int | None = None, cited: Iterable[int] = ()) -> nodes.Element:
@@ -50,7 +53,7 @@ def view(figure: nodes.Element, at: int | None, cited: Iterable[int] = ()) -> no
     """Returns a scene after `at` lines. Only a chart shows threads, or a whole run at once."""
     if CLUSTER.search(figure.astext()) and not figure["asks_about_all"]:
         return stage(figure, at, cited=cited)
-    return chart(scene=figure["scene"], lines=at)
+    return chart(scene=figure["scene"], lines=at, cited=list(cited))
 
 
 def draw(app: Sphinx, node: chart, ident: str) -> str:
@@ -64,4 +67,7 @@ def draw(app: Sphinx, node: chart, ident: str) -> str:
     )
     if drawn.returncode:
         raise ExtensionError(f"{trace.name} cannot be drawn on a slide — {drawn.stderr[-400:]}")
-    return f'<div class="picture-view">{drawn.stdout}</div>'
+    svg = drawn.stdout
+    for line in node["cited"]:
+        svg = svg.replace(f' data-seq="{line}"', f' data-seq="{line}" data-cited')
+    return f'<div class="picture-view">{svg}</div>'

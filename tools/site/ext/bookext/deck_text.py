@@ -42,8 +42,10 @@ def english(node: nodes.Element) -> str:
     return str(node.rawsource or node.astext())
 
 
-def english_words(node: nodes.Element) -> int:
-    return sum(len(part.rawsource.split()) for part in node.findall(nodes.paragraph))
+def words_in(blocks: Sequence[nodes.Element]) -> int:
+    """Counts the words of the English source."""
+    parts = (part for block in blocks for part in block.findall(nodes.paragraph))
+    return sum(len(part.rawsource.split()) for part in parts)
 
 
 def _without_references(paragraph: nodes.Element) -> list[nodes.Node]:
@@ -124,12 +126,10 @@ def _copied(sentence: Sentence) -> Iterator[nodes.Node]:
     return (node.deepcopy() for node in sentence)
 
 
-def divided(items: Sequence[Item], size: Callable[[Item], float], most: float) -> list[list[Item]]:
+def divided(
+    items: Sequence[Item], total: Callable[[Sequence[Item]], float], most: float
+) -> list[list[Item]]:
     """Divides the items, in order, among the fewest slides, and fills those slides evenly."""
-
-    def total(group: Sequence[Item]) -> float:
-        return sum(map(size, group))
-
     best: list[list[list[Item]]] = [[]]  # best[n] divides the first n items
     for end in range(1, len(items) + 1):
         starts = [at for at in range(end) if total(items[at:end]) <= most] or [end - 1]

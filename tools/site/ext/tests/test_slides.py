@@ -1,4 +1,4 @@
-"""Tests which content of a page the slides show, and how they shorten it."""
+"""Tests which content of a page the slides show."""
 
 import re
 import sys
@@ -11,7 +11,7 @@ from docutils import nodes
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
-from bookext import deck, deck_abridge, deck_answers, deck_primer, deck_text, slides  # noqa: E402
+from bookext import deck, deck_answers, deck_points, deck_primer, deck_text, slides  # noqa: E402
 from bookext.nodes import make, raw  # noqa: E402
 
 
@@ -20,16 +20,19 @@ def excerpt(*lines, css="excerpt x-newborn"):
     return raw(f'<figure class="{css}"><pre><code>{code}</code></pre></figure>')
 
 
-def planted(line):
-    removed = f'<del class="x-line" data-o="1">{line}\n</del>'
-    return nodes.container(
-        "",
-        raw(f'<figure class="excerpt x-broken">{removed}</figure>'),
-        nodes.paragraph("", "because"),
-        classes=["b-break"],
-        scope="vote",
-        in_context=excerpt("void vote() {").astext(),
+def cue(text, title="", **options):
+    options = {name: options.get(name, []) for name in deck_points.OPTIONS}
+    heading = make("span", *[nodes.Text(title)] * bool(title))
+    return deck_points.on_slide("", heading, prose(text), classes=["on-slide"], **options)
+
+
+@pytest.fixture
+def warnings(monkeypatch):
+    found = []
+    monkeypatch.setattr(
+        deck.logger, "warning", lambda text, *more, location: found.append(text % more)
     )
+    return found
 
 
 def section(title, *parts):
@@ -37,25 +40,13 @@ def section(title, *parts):
 
 
 def page(*parts):
-    return nodes.container("", section("Log", *parts))
+    tree = nodes.container("", section("Log", *parts))
+    deck_points.attach_cues(None, tree, "log")
+    return tree
 
 
 def kinds(found):
     return [slide.kind for slide in found]
-
-
-def test_a_step_prefers_the_excerpt_that_a_break_it_changes():
-    long, buggy = excerpt(*"abcdefgh"), excerpt("x", "vote = 1;", "y")
-    folded = raw(f"<details>{excerpt(*'abcdefghijk').astext()}</details>")
-    step = section("Step 1", nodes.paragraph("", "why"), folded, long, buggy)
-    [_, shown] = deck.slides(page(step))
-    assert text_of(shown.shown) == long.astext() and shown.notes == [step[1]]
-    found = deck.slides(page(step, section("Prove it", planted("vote = 1;"))))
-    assert kinds(found) == ["first", "code", "break"]
-    assert text_of(found[1].shown) == buggy.astext() and found[2].notes[0].astext() == "because"
-    assert text_of(found[2].title) == "What breaks in vote?" and "vote() {" in text_of(
-        found[2].shown
-    )
 
 
 def prose(source):
@@ -74,64 +65,46 @@ def lines_on(slide):
     return re.sub(r"<.*?>", "", text_of(slide.shown)).splitlines()
 
 
-def test_long_code_keeps_the_function_that_the_text_introduces():
-    first, second = ([f"void {name}() {{", *["  work();"] * 12, "}"] for name in ("send", "take"))
-    for name, expected in (("send", first), ("take", second)):
-        [slide] = step_of(f"Call ``{name}``:", excerpt("// Both.", *first, "", *second))
-        assert lines_on(slide) == expected
+def test_a_step_shows_only_the_excerpt_that_has_a_cue():
+    offer = make("p", nodes.Text("Try it first"), class_="try-first")
+    chosen = excerpt("void tick() {", "  log();", "  beat();", "}")
+    parts = excerpt("other();"), cue("Time passes.", "Ticks", omit=["log"]), offer, chosen
+    [slide] = step_of("Why.", *parts)
+    assert lines_on(slide) == ["void tick() {", "  ⋯", "  beat();", "}"]
+    assert (text_of(slide.title), text_of(slide.lead)) == ("Ticks", "Time passes.")
+    assert text_of(slide.notes) == "Why."
 
 
-def test_a_long_function_loses_the_block_that_the_text_does_not_mention():
-    vote, log = (["  if (a) {", *[f"    {name}();"] * 10, "  }"] for name in ("vote", "log"))
-    [slide] = step_of(excerpt("void f() {", *vote, *log, "}"), "``vote`` matters.")
-    assert lines_on(slide) == ["void f() {", *vote, "  if (a) {", "    ⋯", "  }", "}"]
+def test_a_cue_leaves_the_page():
+    assert page(cue("Time passes."), excerpt("a")).next_node(deck_points.on_slide) is None
 
 
-def test_a_long_class_keeps_the_whole_method_that_the_text_explains():
-    add, take = ([f"  void {name}() {{", *["    work();"] * 9, "  }"] for name in ("add", "take"))
-    [slide] = step_of(excerpt("struct Queue {", *add, *take, "};"), "``take`` blocks.")
-    assert lines_on(slide) == ["struct Queue {", "  ⋯", *take, "};"]
+def test_a_cue_that_no_longer_matches_its_code_is_reported(warnings):
+    step_of(cue("A.", show=["gone"]), excerpt("a"))
+    assert warnings == ["on-slide: “gone” must match one line of the excerpt, not 0"]
+
+
+@pytest.mark.parametrize(
+    "after", [["A paragraph."], [raw('<details><figure class="excerpt">')], []]
+)
+def test_a_cue_before_a_paragraph_or_a_fold_or_at_the_end_is_reported(warnings, after):
+    assert step_of(cue("A."), *after) == []
+    assert warnings == ["on-slide: the next block has no slide to caption"]
+
+
+def test_an_injected_bug_keeps_its_answer_in_the_notes():
+    changed = excerpt("a = 0;", css="excerpt x-broken")
+    box = nodes.container("", changed, prose("It hangs."), classes=["b-break"], scope="vote")
+    box["in_context"] = changed.astext()
+    [slide] = step_of(cue("``a`` counts."), box)
+    assert (slide.kind, text_of(slide.title)) == ("break", "What breaks in vote?")
+    assert (lines_on(slide), text_of(slide.notes)) == (["a = 0;"], "It hangs.")
 
 
 def test_slides_keep_the_order_of_the_page():
     before, after = (make("figure", raw("<svg/>"), class_="picture") for _ in range(2))
-    assert kinds(step_of(before, "Look:", excerpt(*"abc"), after)) == ["picture", "code", "picture"]
-
-
-@pytest.mark.parametrize(
-    "texts, expected",
-    [
-        (["Figure 7 shows six followers.", "Logs differ."], ""),
-        (["Figure 7 shows six followers.", "``a`` searches:"], "a searches:"),
-        (["``a`` does so."], ""),
-        (["We must search.\n``a`` does so."], "We must search.\na does so."),
-        (["``a`` therefore searches."], "a searches."),
-    ],
-)
-def test_a_lead_is_about_the_code_and_can_be_read_alone(texts, expected):
-    assert text_of(step_of(*texts, excerpt(*"abc"))[0].lead) == expected
-
-
-def test_a_lead_states_the_purpose_of_the_step_rather_than_a_detail():
-    code, detail = excerpt(*"abc"), "``b`` is signed."
-    assert text_of(step_of("Logs differ.", code, detail)[0].lead) == "Logs differ."
-    assert text_of(step_of("Logs differ.", "Search:", code)[0].lead) == "Logs differ. Search:"
-
-
-def test_an_injected_bug_is_shown_among_whole_statements_without_comments():
-    calls = ["  call(a,", "       b);"] * 12
-    lines = ["void f() {", *calls, "  // Must be 1.", "  size = 0;", *calls, "}"]
-    html = re.sub(r"x-add(?![^\n]*size)", "x-ctx", excerpt(*lines).astext())
-    shown = deck_abridge.code_of(deck_abridge.around_change(html)).splitlines()
-    assert shown == ["void f() {", "  ⋯", *calls[:6], "  size = 0;", *calls[:8], "  ⋯"]
-
-
-def test_a_step_is_not_introduced_by_a_sentence_about_other_code():
-    def about(name):
-        return nodes.paragraph("", "", nodes.literal("", name), nodes.Text(" counts."))
-
-    parts = about("tick"), excerpt("tick"), about("beat"), excerpt("beat", "tickle", "// tick")
-    assert text_of(deck.slides(page(section("Step 7", *parts)))[1].lead) == "beat counts."
+    found = step_of(before, cue("Look."), excerpt(*"abc"), after)
+    assert kinds(found) == ["picture", "code", "picture"]
 
 
 def test_the_question_is_followed_by_the_key_idea_and_its_picture():
@@ -149,17 +122,20 @@ def test_the_question_is_followed_by_the_key_idea_and_its_picture():
     )
 
 
-def test_a_long_call_path_continues_at_a_hand_off():
-    def leg():
-        return nodes.container("", *(nodes.paragraph("", "call") for _ in range(4)))
-
-    def hand_off():
-        return nodes.paragraph("", "channel", classes=["walk-hand-off"])
-
-    parts = nodes.paragraph("", "A put"), leg(), hand_off(), leg(), hand_off(), leg()
-    walk = nodes.container("", *parts, nodes.paragraph("", "key"), classes=["b-walk"])
-    [_, first, second] = deck.slides(page(section("How etcd does it", walk)))
-    assert [len(slide.shown[0]) for slide in (first, second)] == [2, 3] and first.kind == "walk"
+@pytest.mark.parametrize(
+    "calls, expected", [((4, 3, 3), [[4], [3, 3]]), ((1, 12), [[1, 4], [8]]), ((2, 2), [[2, 2]])]
+)
+def test_a_call_path_continues_at_a_hand_off_unless_a_slide_would_be_too_full(calls, expected):
+    parts = [prose("A put")]
+    for count in calls:
+        items = (nodes.list_item("", prose("call")) for _ in range(count))
+        leg = nodes.container(
+            "", prose("loop"), nodes.bullet_list("", *items), classes=["walk-leg"]
+        )
+        parts += [leg, nodes.paragraph("", "channel", classes=["walk-hand-off"])]
+    found = step_of(nodes.container("", *parts[:-1], prose("key"), classes=["b-walk"]))
+    lists = (slide.shown[0].findall(nodes.bullet_list) for slide in found)
+    assert [list(map(len, legs)) for legs in lists] == expected
 
 
 def test_a_listing_of_etcd_gets_a_slide_with_its_caption():
@@ -176,26 +152,28 @@ def test_answers_go_into_the_speaker_notes():
     assert check.title[0].astext() == "Why?" and not check.shown and check.notes == [answer]
 
 
+def test_a_question_after_a_picture_shows_that_picture():
+    picture = make("figure", raw("<svg/>"), class_="picture")
+    question = make("details", make("summary", nodes.Text("Why?")), make("div"), class_="question")
+    [_, asked] = step_of(picture, question)
+    assert (asked.kind, asked.shown, text_of(asked.lead)) == ("ask", [picture[0]], "Why?")
+
+
+def test_a_translated_heading_of_the_summary_keeps_its_full_stop():
+    parts = nodes.strong("", "批次"), nodes.Text("。先封闭。")
+    card = make("section", nodes.paragraph("**Batch.** Close it.", "", *parts), class_="card")
+    [slide] = step_of(card)
+    assert [line.astext() for line in slide.shown[0]] == ["批次。", "先封闭。"]
+
+
 def text_of(found):
     return "".join(node.astext() for node in found)
 
 
 @pytest.mark.parametrize("rest", ["\nIt returns 2.", " It returns 2.", ""])
-def test_a_lead_is_one_sentence_with_its_markup(rest):
-    name, after = nodes.literal("", "a. B"), nodes.Text(f" waits\nfor 0.5 s.{rest}")
-    text = nodes.paragraph("", "", nodes.Text("In v3.7, "), name, after)
-    [_, step] = deck.slides(page(section("Step 1", excerpt("a", "B", "c"), text)))
-    assert (
-        text_of(step.lead) == "In v3.7, a. B waits\nfor 0.5 s."
-        and step.lead[0][1].tagname == "literal"
-    )
-    assert step.notes == [text]
-
-
-def test_a_sentence_that_would_displace_the_code_stays_in_the_notes():
-    text = nodes.paragraph("", "word " * 99 + ":")
-    [_, step] = deck.slides(page(section("Step 1", text, excerpt(*"abc"))))
-    assert step.lead == [] and step.notes == [text]
+def test_a_sentence_keeps_its_markup(rest):
+    first = next(deck_text.sentences(prose(f"In v3.7, ``a. B`` waits\nfor 0.5 s.{rest}")))
+    assert text_of(first) == "In v3.7, a. B waits\nfor 0.5 s." and first[1].tagname == "literal"
 
 
 def test_a_picture_has_a_slide_with_its_caption():
@@ -238,19 +216,10 @@ def test_a_chart_is_shown_up_to_its_question_and_then_whole():
     assert [slide.shown[0]["lines"] for slide in found] == [4, None]
 
 
-def test_a_step_shows_the_function_that_its_title_and_opening_name():
-    caption = '<figcaption><span class="x-scope">settleTerm</span></figcaption><pre>'
-    subject = raw(excerpt(*"abc").astext().replace("<pre>", caption))
-    opening = prose("``settleTerm``")
-    step = section("Step 3: Compare terms", opening, subject, excerpt(*["term"] * 9))
-    assert text_of(deck.slides(page(step))[1].shown) == subject.astext()
-
-
-def test_output_is_shown_only_with_a_sentence_that_explains_it():
-    table = nodes.literal_block("", "$ run\nwidth terms" + "\n1 2" * 5)
-    run = nodes.container("", table, classes=["b-run"])
-    assert text_of(step_of("``width`` is a range.\nLook.", run)[0].lead) == "width is a range."
-    assert step_of("It is fast.", run) == []
+def test_a_cue_gives_a_scene_its_answer_and_the_line_at_which_it_rests():
+    [_, answered] = step_of(cue("See line 6.", show=["7"]), scene("cluster"))
+    assert answered.shown[0]["attrs"] == {"class": "s-stage", "data-at": 7, "data-cited": "6"}
+    assert text_of(answered.lead).endswith("See line 6.")
 
 
 def test_a_translation_keeps_the_slide_of_the_limits():
@@ -277,7 +246,7 @@ def test_a_primer_shows_its_run_and_its_points_but_no_prose_or_solution():
 
 
 def test_content_fills_its_slides_evenly():
-    assert deck_text.divided([4, 3, 2, 6], float, 10) == [[4, 3], [2, 6]]
+    assert deck_text.divided([4, 3, 2, 6], sum, 10) == [[4, 3], [2, 6]]
 
 
 @pytest.mark.parametrize(
