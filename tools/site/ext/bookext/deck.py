@@ -32,9 +32,6 @@ MAX_WORDS = 80  # of invariants or of the summary, on one slide
 MAX_RUNNING_WORDS = 28  # about two lines
 MAX_IDEA_CHARACTERS = 300
 MAX_ANSWER_CHARACTERS = 310
-CITED_LINES = re.compile(
-    r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
-)
 MAX_LABEL_WORDS = 9  # a caption this short names its picture, but does not explain it
 MAX_LEGEND_WORDS = 20
 LEGEND = re.compile(r"\bEach [^.]*\.$")  # the caption ends by saying how to read the picture
@@ -131,7 +128,10 @@ def cued(part: nodes.Element, found: list[Slide]) -> list[Slide]:
     if slide.kind == "check":
         return [replace(slide, title=[*lead, nodes.Text(" "), *slide.title])]
     lead += [nodes.Text(" "), *slide.lead] if slide.kind == "ask" else []
-    return [replace(slide, title=cue[0].children or slide.title, lead=lead)]
+    title = cue[0].children or slide.title
+    if cue[0].children and isinstance(slide.title[0], nodes.raw):  # keeps the title's link
+        title = [slide.title[0], *title, slide.title[-1]]
+    return [replace(slide, title=title, lead=lead)]
 
 
 def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
@@ -258,7 +258,7 @@ def _scene(figure: nodes.Element) -> list[Slide]:
 
     def slide(title: str, lead: list[nodes.Node], at: int | None) -> Slide:
         link = nodes.reference("", title, refid=figure["attrs"]["id"])
-        shown = deck_scene.view(figure, at, _cited(lead))
+        shown = deck_scene.view(figure, at, deck_scene.cited_lines(lead))
         return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
 
     said = opening(answer[0], MAX_ANSWER_CHARACTERS) if answer else []
@@ -275,12 +275,6 @@ def _scene(figure: nodes.Element) -> list[Slide]:
         asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
         found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
     return found
-
-
-def _cited(text: list[nodes.Node]) -> list[int]:
-    """Returns the lines of a scene that a text mentions."""
-    ranges = CITED_LINES.findall(text_of(text))
-    return [line for first, last in ranges for line in range(int(first), int(last or first) + 1)]
 
 
 def _picture(figure: nodes.Element, section: nodes.section) -> Slide:

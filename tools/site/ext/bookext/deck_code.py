@@ -35,7 +35,8 @@ class Row:
 
     def __post_init__(self) -> None:
         self.text = code_of(self.html).rstrip().expandtabs(2)
-        self.code = re.sub(r"(?:^|\s)//.*", "", self.text).strip()
+        # etcd's failpoints are written as comments, but a tool compiles them.
+        self.code = re.sub(r"(?:^|\s)//(?! gofail:).*", "", self.text).strip()
         self.indent = len(self.text) - len(self.text.lstrip())
         self.number = int(found[1]) if (found := re.search(r'data-n="(\d+)"', self.html)) else 0
         self.is_gap = "x-gap" in self.html

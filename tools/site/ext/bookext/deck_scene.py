@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import re
 import subprocess
-from collections.abc import Iterable
+from collections.abc import Sequence
 from pathlib import Path
 
 from docutils import nodes
@@ -14,10 +14,14 @@ from sphinx.errors import ExtensionError
 
 from book.common.paths import TRACES
 from bookext import play
+from bookext.deck_text import text_of
 from bookext.nodes import make, raw
 
 PLAYER = re.compile(r"<(raft-scene|cluster-run)\b.*</\1>", re.DOTALL)
 UNTIL = re.compile(r'<raft-scene [^>]*?\buntil="(\d+)"')
+CITED_LINES = re.compile(
+    r"(?:\b[Ll]ines?\s|第\s*(?=[\s\d到至～–]+行))(\d+)(?:\s*(?:to|[到至～–])\s*(\d+))?"
+)
 CLUSTER = re.compile(r'<raft-scene (?:[^">]|"[^"]*")*? cluster\b')
 
 
@@ -28,7 +32,7 @@ class chart(nodes.Element):
     """
 
 
-def stage(figure: nodes.Element, at: int | None = None, cited: Iterable[int] = ()) -> nodes.Element:
+def stage(figure: nodes.Element, at: int | None = None, cited: Sequence[int] = ()) -> nodes.Element:
     """Returns the player of a scene or of a recorded run; static/slides/stage.js starts it.
 
     A scene rests after `at` lines, or else at its end, and lists the `cited` lines.
@@ -49,11 +53,20 @@ def pause_of(figure: nodes.Element) -> int | None:
     return int(found[1]) if found else None
 
 
-def view(figure: nodes.Element, at: int | None, cited: Iterable[int] = ()) -> nodes.Element:
+def view(figure: nodes.Element, at: int | None, cited: Sequence[int] = ()) -> nodes.Element:
     """Returns a scene after `at` lines. Only a chart shows threads, or a whole run at once."""
     if CLUSTER.search(figure.astext()) and not figure["asks_about_all"]:
         return stage(figure, at, cited=cited)
-    return chart(scene=figure["scene"], lines=at, cited=list(cited))
+    # A class takes unexplained line numbers for times or revisions.
+    texts = [*figure.findall(nodes.paragraph), *figure.get("cue", [])]
+    is_numbered = bool(cited or cited_lines(texts))
+    return chart(scene=figure["scene"], lines=at, cited=cited, is_numbered=is_numbered)
+
+
+def cited_lines(text: list[nodes.Node]) -> list[int]:
+    """Returns the lines of a scene that a text mentions."""
+    ranges = CITED_LINES.findall(text_of(text))
+    return [line for first, last in ranges for line in range(int(first), int(last or first) + 1)]
 
 
 def draw(app: Sphinx, node: chart, ident: str) -> str:
@@ -70,4 +83,5 @@ def draw(app: Sphinx, node: chart, ident: str) -> str:
     svg = drawn.stdout
     for line in node["cited"]:
         svg = svg.replace(f' data-seq="{line}"', f' data-seq="{line}" data-cited')
-    return f'<div class="picture-view">{svg}</div>'
+    css = "picture-view" if node["is_numbered"] else "picture-view s-unnumbered"
+    return f'<div class="{css}">{svg}</div>'

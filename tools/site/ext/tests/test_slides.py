@@ -189,6 +189,12 @@ def test_a_picture_has_a_slide_with_its_caption():
     assert first.shown == [drawing] and first.notes == [caption] and second.lead == []
 
 
+def test_an_interactive_figure_with_its_own_title_still_links_to_its_controls():
+    figure = make("figure", raw('<p class="figure-sentence">On.'), class_="picture", id="f")
+    [slide] = step_of(cue("Look.", "Timers"), figure)
+    assert text_of(slide.title) == '<a href="#f">Timers</a>'
+
+
 def scene(attributes):
     figure = make(
         "figure",
@@ -214,6 +220,14 @@ def test_a_cluster_rests_at_its_question_and_then_at_its_end():
 def test_a_chart_is_shown_up_to_its_question_and_then_whole():
     found = step_of(scene('recorded="not a cluster"'))
     assert [slide.shown[0]["lines"] for slide in found] == [4, None]
+
+
+@pytest.mark.parametrize("answer, expected", [("It is late.", False), ("See line 3.", True)])
+def test_a_chart_has_line_numbers_only_if_its_text_cites_one(answer, expected):
+    figure = scene('recorded="not a cluster"')
+    del figure[0]  # the question cites lines
+    [slide] = step_of(cue(answer), figure)
+    assert slide.shown[0]["is_numbered"] == expected
 
 
 def test_a_cue_gives_a_scene_its_answer_and_the_line_at_which_it_rests():
