@@ -134,10 +134,10 @@ def _frame(rows: list[Row], inner: int) -> Iterator[int]:
 
 def _joined(rows: list[Row], kept: list[int]) -> Iterator[str]:
     """Yields the lines, with a gap for omitted statements and a space between definitions."""
-    for before, at in pairwise([-1, *kept, len(rows)]):
-        inner = [row.indent for row in rows[before + 1 : at][:1] if row.indent]
-        if inner and before >= 0:
-            yield f'<span class="x-line x-gap">{" " * inner[0]}{GAP}\n</span>'
-        if at < len(rows):
-            is_next = before >= 0 and rows[before].closes and not rows[before].indent
-            yield rows[at].html.replace("x-line", "x-line s-spaced" if is_next else "x-line", 1)
+    yield from (rows[at].html for at in kept[:1])
+    for before, at in pairwise(kept):
+        last, row = rows[before], rows[at]
+        is_next = last.closes and not last.indent and not row.indent
+        if at > before + 1 and (rows[before + 1].indent or not is_next):
+            yield f'<span class="x-line x-gap">{" " * rows[before + 1].indent}{GAP}\n</span>'
+        yield row.html.replace("x-line", "x-line s-spaced", 1) if is_next else row.html

@@ -68,6 +68,11 @@ def test_omitted_statements_leave_one_gap(omit):
     assert shown(html) == [*HEADER, "  ⋯", "  return 0;", "}"]
 
 
+def test_a_gap_also_stands_between_statements_that_are_not_indented():
+    html = deck_code.cut(excerpt("a()\nb()\nc()\nd()"), show=["1", "3"])
+    assert shown(html) == ["a()", "⋯", "c()"]
+
+
 def test_every_shown_line_with_the_text_is_marked():
     html = deck_code.cut(excerpt(), mark=["wait"])
     assert re.findall(r's-marked" data-n="(\d+)', html) == ["12", "18"]
