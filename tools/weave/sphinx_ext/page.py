@@ -411,7 +411,8 @@ class BreakItDirective(base.WeaveDirective):
             f'<del class="x-line x-del" data-o="{n}">{old[n - 1]}\n</del>'
             for n in range(found.line, found.line + len(found.before))
         )
-        new = highlighted("\n".join(found.after)) if found.after else []
+        # Pygments recognizes a comment only if a newline ends it.
+        new = highlighted("".join(f"{line}\n" for line in found.after))[:-1]
         come = "".join(
             f'<ins class="x-line x-add" data-n="{n}">{line}\n</ins>'
             for n, line in enumerate(new, found.line)

@@ -37,7 +37,7 @@ PAGE = """First
 
 .. break-it:: code/base/counter.hpp
    :find: n_ = n_ + 1;
-   :replace: n_ = n_ + 2;
+   :replace: n_ = n_ + 2;  // twice
    :dies: Counter.Counts
 
    Why.
@@ -112,6 +112,7 @@ def test_pages_build(tree):
     assert (done.returncode, done.stderr) == (0, "")
     html = tree.read("out/chapters/first.html")
     assert "1 test, 1 of them new" in html
+    assert '<span class="c1">// twice</span>' in html
     assert "⋯ add" in html and "The class." in html
     assert 'href="#inv-alpha-1"' in html
     assert 'href="../source/ALPHA.html#code-base-counter-hpp-L' in html
