@@ -48,15 +48,21 @@ def words_in(blocks: Sequence[nodes.Element]) -> int:
     return sum(len(part.rawsource.split()) for part in parts)
 
 
-def _without_references(paragraph: nodes.Element) -> list[nodes.Node]:
+def _is_reference(node: nodes.Node) -> bool:
+    return isinstance(node, nodes.reference) and not node.next_node(nodes.literal)
+
+
+def without_asides(
+    paragraph: nodes.Element, is_aside: Callable[[nodes.Node], bool] = _is_reference
+) -> list[nodes.Node]:
+    """Returns a paragraph's nodes, without those asides that stand alone in parentheses."""
     # A translation has empty texts around its markup.
     rest = [node for node in paragraph.children if node.astext()]
     kept: list[nodes.Node] = []
     for node in rest:
         if (
             len(kept) > 1
-            and isinstance(kept[-1], nodes.reference)
-            and not kept[-1].next_node(nodes.literal)
+            and is_aside(kept[-1])
             and BEFORE_REFERENCE.search(before := kept[-2].astext())
             and AFTER_REFERENCE.match(after := node.astext())
         ):
@@ -70,7 +76,7 @@ def _without_references(paragraph: nodes.Element) -> list[nodes.Node]:
 def sentences(paragraph: nodes.Element) -> Iterator[Sentence]:
     """Yields the inline nodes of each sentence."""
     sentence: Sentence = []
-    parts = _without_references(paragraph)
+    parts = without_asides(paragraph)
     for node in parts:
         if not isinstance(node, nodes.Text):
             sentence.append(node)

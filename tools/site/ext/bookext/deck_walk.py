@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from docutils import nodes
 
-from bookext.deck_text import divided
+from bookext.deck_text import divided, without_asides
 
 LINES = range(5, 12)  # on one slide
 
@@ -15,6 +15,10 @@ Parts = list[nodes.Element]  # the legs of goroutines, and the hand-offs between
 
 def groups(parts: Parts) -> list[Parts]:
     """Divides at hand-offs, or also between calls if a slide would be too full or too empty."""
+    parts = [part.deepcopy() for part in parts]
+    for line in (line for part in parts for line in part.findall(nodes.paragraph)):
+        # A variable's name in parentheses helps only beside etcd's source.
+        line[:] = without_asides(line, lambda node: isinstance(node, nodes.literal))
     found = _divided(parts)
     if all(_lines(group) in LINES for group in found):
         return found

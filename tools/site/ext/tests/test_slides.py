@@ -138,6 +138,13 @@ def test_a_call_path_continues_at_a_hand_off_unless_a_slide_would_be_too_full(ca
     assert [list(map(len, legs)) for legs in lists] == expected
 
 
+def test_a_call_path_omits_the_names_of_variables_that_the_slide_does_not_show():
+    calls = nodes.bullet_list("", nodes.list_item("", prose("Calls ``Save`` on the WAL (``w``).")))
+    leg = nodes.container("", prose("loop"), calls, classes=["walk-leg"])
+    [slide] = step_of(nodes.container("", prose("A put"), leg, prose("key"), classes=["b-walk"]))
+    assert slide.shown[0][0][1].astext() == "Calls Save on the WAL."
+
+
 def test_a_listing_of_etcd_gets_a_slide_with_its_caption():
     figure = excerpt("a")
     box = nodes.container("", figure, nodes.paragraph("", "Notice."), classes=["b-etcd"])
