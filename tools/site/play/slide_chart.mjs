@@ -1,7 +1,7 @@
-// Prints the first lines of a scene's message chart as one SVG, in the layout that is largest on a
+// Prints some lines of a scene's message chart as one SVG, in the layout that is largest on a
 // slide. A long chart continues in further columns.
 //
-//   node slide_chart.mjs < {"text": TRACE, "lines": ..., "ident": ..., "words": ...}
+//   node slide_chart.mjs < {"text": TRACE, "first": 1, "last": ..., "ident": ..., "words": ...}
 import { readFileSync } from "node:fs";
 import { speak } from "../../drawing/language.js";
 import { NODES } from "../../drawing/nodes.js";
@@ -81,8 +81,9 @@ function column(trace, from, to, width, ident) {
   };
 }
 
-function layout(trace, ends, columnWidth, ident) {
-  const columns = ends.map((to, at) => column(trace, ends[at - 1] ?? 0, to, columnWidth, ident));
+function layout(trace, [start, ...ends], columnWidth, ident) {
+  const starts = [start, ...ends];
+  const columns = ends.map((to, at) => column(trace, starts[at], to, columnWidth, ident));
   const width = columns.length * (columns[0].width + GAP) - GAP;
   const height = Math.max(...columns.map((each) => each.height));
   const scale = Math.max(...SPACES.map(([w, h]) => Math.min(w / width, h / height, LARGE_ENOUGH)));
@@ -90,12 +91,13 @@ function layout(trace, ends, columnWidth, ident) {
   return { columns, width, height, score: costs.reduce((rest, cost) => rest - cost, scale) };
 }
 
-const { text, lines, ident, words } = JSON.parse(readFileSync(0, "utf8"));
+const { text, first, last, ident, words } = JSON.parse(readFileSync(0, "utf8"));
 if (Object.keys(words).length) speak(words);
 const trace = read(text, ident);
-const end = lines ?? trace.events.length;
-const middles = end < 10 ? [] : [0, 1, -1, 2, -2].map((offset) => Math.floor(end / 2) + offset);
-const divisions = [[end], ...middles.map((middle) => [middle, end])];
+const [start, end] = [first - 1, last ?? trace.events.length];
+const half = Math.floor((start + end) / 2);
+const middles = end - start < 10 ? [] : [0, 1, -1, 2, -2].map((offset) => half + offset);
+const divisions = [[start, end], ...middles.map((middle) => [start, middle, end])];
 const widths = WIDTHS.filter((width, at) => !at || width >= LANE_WIDTH * trace.lanes.length);
 const { columns, width, height } = divisions
   .flatMap((ends) => widths.map((each) => layout(trace, ends, each, ident)))

@@ -256,25 +256,37 @@ def _scene(figure: nodes.Element) -> list[Slide]:
     answer = [p for n in parts if _is(n, "details", "answer") for p in n[1].children]
     outcome = next(n for n in parts if _is(n, "span", "scene-title")).astext().rstrip(".。")
 
-    def slide(title: str, lead: list[nodes.Node], at: int | None) -> Slide:
+    def slide(title: str, lead: list[nodes.Node], at: int | None, focus: list[int]) -> Slide:
         link = nodes.reference("", title, refid=figure["attrs"]["id"])
-        shown = deck_scene.view(figure, at, deck_scene.cited_lines(lead))
+        shown = deck_scene.view(figure, at, deck_scene.cited_lines(lead), focus)
         return Slide("scene", [nodes.inline("", "", link)], [shown], answer, lead)
 
     said = opening(answer[0], MAX_ANSWER_CHARACTERS) if answer else []
-    rest = None
+    focus: list[int] = []
     if cue := figure.get("cue"):
         said, outcome = list(sentences(cue[1])), cue[0].astext() or outcome
-        rest = next((int(line) for line in cue["show"] if line.isdecimal()), None)
-        if cue["omit"] or cue["mark"] or len(cue["show"]) != (rest is not None):
-            logger.warning("on-slide: a scene takes only one line number, in :show:", location=cue)
+        focus = _focus(cue)
     for first in said[:1] if answer else []:
         first.insert(0, nodes.inline("", _("The answer"), classes=["s-label"]))
-    found = [slide(outcome, as_lead(said), rest)]
+    rest = focus[1] if focus and deck_scene.plays(figure) else None
+    found = [slide(outcome, as_lead(said), rest, focus)]
     if question:
         asked = as_lead(list(sentences(as_paragraph(question.children[1:]))))
-        found.insert(0, slide(_("A question about this run"), asked, deck_scene.pause_of(figure)))
+        pause = deck_scene.pause_of(figure)
+        # A question needs the run from its first line, but may not need all of a long chart.
+        early = [1, focus[1]] if focus and (pause is None or focus[1] < pause) else []
+        found.insert(0, slide(_("A question about this run"), asked, pause, early))
     return found
+
+
+def _focus(cue: nodes.Element) -> list[int]:
+    """Returns the first and the last line of a scene that its cue selects, or nothing."""
+    found = re.fullmatch(r"(?:([1-9]\d*)-)?([1-9]\d*)", "\n".join(cue["show"]))
+    focus = [int(found[1] or 1), int(found[2])] if found else []
+    if cue["omit"] or cue["mark"] or cue["show"] and not (focus and focus[0] <= focus[1]):
+        logger.warning("on-slide: a scene takes only :show: 16 or :show: 6-16", location=cue)
+        return []
+    return focus
 
 
 def _picture(figure: nodes.Element, section: nodes.section) -> Slide:

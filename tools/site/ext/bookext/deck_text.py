@@ -53,9 +53,12 @@ def _is_reference(node: nodes.Node) -> bool:
 
 
 def without_asides(
-    paragraph: nodes.Element, is_aside: Callable[[nodes.Node], bool] = _is_reference
+    paragraph: nodes.Element,
+    is_aside: Callable[[nodes.Node], bool] = _is_reference,
+    opens: re.Pattern[str] = BEFORE_REFERENCE,
+    closes: re.Pattern[str] = AFTER_REFERENCE,
 ) -> list[nodes.Node]:
-    """Returns a paragraph's nodes, without those asides that stand alone in parentheses."""
+    """Returns a paragraph's nodes, without the asides and the punctuation around them."""
     # A translation has empty texts around its markup.
     rest = [node for node in paragraph.children if node.astext()]
     kept: list[nodes.Node] = []
@@ -63,10 +66,10 @@ def without_asides(
         if (
             len(kept) > 1
             and is_aside(kept[-1])
-            and BEFORE_REFERENCE.search(before := kept[-2].astext())
-            and AFTER_REFERENCE.match(after := node.astext())
+            and opens.search(before := kept[-2].astext())
+            and closes.match(after := node.astext())
         ):
-            joined = BEFORE_REFERENCE.sub("", before) + AFTER_REFERENCE.sub("", after)
+            joined = opens.sub("", before) + closes.sub("", after)
             kept[-2:] = [nodes.Text(joined)]
         else:
             kept.append(node)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Sequence
 
 from docutils import nodes
@@ -10,6 +11,11 @@ from bookext.deck_text import divided, without_asides
 
 LINES = range(5, 12)  # on one slide
 
+# An aside names a variable, as in "the WAL, w," or "the WAL (w)", for a tour of etcd's source.
+VARIABLE = re.compile(r"[a-z]{1,4}(?:\.[a-z]{1,2})?")
+BEFORE_ASIDE = re.compile(r"(?<=\w),\s+$|\s*[(（]$")
+AFTER_ASIDE = re.compile(r"^(?:[,)）]|(?=\.))")
+
 Parts = list[nodes.Element]  # the legs of goroutines, and the hand-offs between them
 
 
@@ -17,12 +23,15 @@ def groups(parts: Parts) -> list[Parts]:
     """Divides at hand-offs, or also between calls if a slide would be too full or too empty."""
     parts = [part.deepcopy() for part in parts]
     for line in (line for part in parts for line in part.findall(nodes.paragraph)):
-        # A variable's name in parentheses helps only beside etcd's source.
-        line[:] = without_asides(line, lambda node: isinstance(node, nodes.literal))
+        line[:] = without_asides(line, _is_variable, BEFORE_ASIDE, AFTER_ASIDE)
     found = _divided(parts)
     if all(_lines(group) in LINES for group in found):
         return found
     return _divided([piece for part in parts for piece in _single_calls(part)])
+
+
+def _is_variable(node: nodes.Node) -> bool:
+    return isinstance(node, nodes.literal) and bool(VARIABLE.fullmatch(node.astext()))
 
 
 def _is_leg(part: nodes.Element) -> bool:

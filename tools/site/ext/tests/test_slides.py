@@ -138,8 +138,9 @@ def test_a_call_path_continues_at_a_hand_off_unless_a_slide_would_be_too_full(ca
     assert [list(map(len, legs)) for legs in lists] == expected
 
 
-def test_a_call_path_omits_the_names_of_variables_that_the_slide_does_not_show():
-    calls = nodes.bullet_list("", nodes.list_item("", prose("Calls ``Save`` on the WAL (``w``).")))
+@pytest.mark.parametrize("aside", [" (``w``)", ", ``st.w``"])
+def test_a_call_path_omits_the_variables_that_the_slide_does_not_show(aside):
+    calls = nodes.bullet_list("", nodes.list_item("", prose(f"Calls ``Save`` on the WAL{aside}.")))
     leg = nodes.container("", prose("loop"), calls, classes=["walk-leg"])
     [slide] = step_of(nodes.container("", prose("A put"), leg, prose("key"), classes=["b-walk"]))
     assert slide.shown[0][0][1].astext() == "Calls Save on the WAL."
@@ -235,6 +236,22 @@ def test_a_chart_has_line_numbers_only_if_its_text_cites_one(answer, expected):
     del figure[0]  # the question cites lines
     [slide] = step_of(cue(answer), figure)
     assert slide.shown[0]["is_numbered"] == expected
+
+
+def test_a_chart_opens_on_the_lines_of_its_cue_and_then_shows_all_of_them():
+    asked, answered = (s.shown[0] for s in step_of(cue("So.", show=["2-3"]), scene("")))
+    assert (asked["focus"], asked["lines"], answered["focus"]) == ([1, 3], 4, [2, 3])
+    answered["scene"] = "leaders_snapshot"
+    app = Mock(srcdir=EXT.parents[2], config=Mock(book_words={}))
+    focus, whole = deck.deck_scene.draw(app, answered, "chart").split("</svg>")[:2]
+    assert re.findall(r'data-seq="(\d+)', focus) == ["2", "3"] and "fade-out" in focus
+    assert 'data-seq="1"' in whole and 'data-seq="17"' in whole
+
+
+@pytest.mark.parametrize("options", [{"show": ["9-3"]}, {"show": ["vote"]}, {"mark": ["3"]}])
+def test_a_scene_rejects_other_options(warnings, options):
+    step_of(cue("So.", **options), scene(""))
+    assert len(warnings) == 1
 
 
 def test_a_cue_gives_a_scene_its_answer_and_the_line_at_which_it_rests():

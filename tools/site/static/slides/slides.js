@@ -48,7 +48,7 @@ const placeLead = (body, svg) => {
 
 const fit = (slide) => {
   const body = slide.querySelector(".s-body");
-  body.querySelectorAll(".picture-view > svg:first-of-type").forEach(crop);
+  body.querySelectorAll(".picture-view > svg:is(:first-of-type, .fragment)").forEach(crop);
   const drawing = body.querySelector(":scope > .s-lead + .picture-view:last-child > svg");
   if (drawing) placeLead(body, drawing);
   for (const code of body.querySelectorAll("pre")) shrink(code, [code, body]);
