@@ -77,6 +77,7 @@ async function steps(page) {
 async function crashes(page) {
   const stage = page.locator("front-stage");
   await show(stage);
+  await stage.locator(".cluster-name", { hasText: "n0" }).waitFor();
   await stage.locator(".s-leader [data-does=power]").click();
   await stage.locator(".cluster-card.s-down").waitFor();
   for (let step = 0; !(await stage.locator(".cluster-card.s-leader").count()); step += 1) {

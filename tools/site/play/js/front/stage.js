@@ -122,10 +122,17 @@ export class Stage {
     this.#go();
   }
 
-  #draw(caption = this.show.caption) {
-    this.screen.draw({ ...frameOf(this.show), caption });
-    if (this.#paused || !ROUTINE.includes(this.show.story.now.name))
-      this.screen.announce(this.show.caption);
+  #draw(notice) {
+    const frame = frameOf(this.show);
+    const { now } = this.show.story;
+    if (this.element.closest(".s-lecture")) {
+      // The lecture's other runs name their nodes n0 to n2, as the tutorial does.
+      const nameOf = (id) => `n${id - 1}`;
+      frame.nodes.forEach((node, at) => (node.name = nameOf(at + 1)));
+      frame.caption = sentence({ ...now, node: nameOf(now.node), leader: nameOf(now.leader) });
+    }
+    this.screen.draw({ ...frame, caption: notice ?? frame.caption });
+    if (this.#paused || !ROUTINE.includes(now.name)) this.screen.announce(frame.caption);
     const pause = this.element.querySelector("[data-does=pause]");
     const words = this.#paused ? _("Play") : _("Pause");
     if (pause.textContent !== words) pause.textContent = words;
