@@ -112,6 +112,10 @@ def _is_in_call_path(node: nodes.Node) -> bool:
     return any("b-walk" in parent["classes"] for parent in _ancestors(node))
 
 
+def _is_only_on_slide(node: nodes.Node) -> bool:
+    return any("on-slide" in parent["classes"] for parent in _ancestors(node))
+
+
 def _opens_sentence(literal: nodes.literal) -> bool:
     node = literal.parent if isinstance(literal.parent, nodes.reference) else literal
     before = "".join(part.astext() for part in node.parent.children[: node.parent.index(node)])
@@ -119,7 +123,7 @@ def _opens_sentence(literal: nodes.literal) -> bool:
 
 
 def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) -> list[Mention]:
-    literals = list(doctree.findall(nodes.literal))
+    literals = [one for one in doctree.findall(nodes.literal) if not _is_only_on_slide(one)]
     linked = [_linked_names(literal, known) for literal in literals]
     # An unlinked name refers to the same symbol as the chapter's links with that name.
     linked_by_text = {text: n for names in linked for n in names for text in (n.short, n.text)}
