@@ -53,7 +53,9 @@ def test_without_options_only_comment_lines_and_the_preamble_are_dropped():
 
 
 def test_a_failpoint_of_etcd_is_not_dropped_as_a_comment():
-    assert shown(deck_code.cut(excerpt("// Saves.\n// gofail: var a\nb()")))[0] == "// gofail: var a"
+    assert (
+        shown(deck_code.cut(excerpt("// Saves.\n// gofail: var a\nb()")))[0] == "// gofail: var a"
+    )
 
 
 def test_a_shown_statement_keeps_the_blocks_around_it():
