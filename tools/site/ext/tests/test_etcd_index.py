@@ -126,3 +126,9 @@ def test_a_message_that_is_not_etcds_is_marked(
     programs = {"too old": "Kubernetes", "Failed": "etcd"}
     html = etcd_index.html({name: [Location("a", "b", "c")]}, f"{name.kind}s", str, programs)
     assert re.findall(r'"etcd-program">(\w+)', html) == marks
+
+
+def test_a_name_that_only_a_slide_shows_is_not_indexed():
+    slide = nodes.container("", code("--snapshot-count"), classes=["on-slide"])
+    assert index(log=[section("step", slide)]) == {}
+    assert index(log=[section("step", code("--snapshot-count"))]) != {}
