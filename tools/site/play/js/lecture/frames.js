@@ -113,7 +113,9 @@ export class LectureFrames {
       return fields.type === "RequestVote" ? id : fields.voteGranted ? to : [];
     });
     if (!chosen.length) return "";
-    const facts = { nodes: listed([...new Set(chosen)]), term };
+    const [first, second] = new Set(chosen);
+    if (second) return _("voted for {first}, then {second}", { first, second });
+    const facts = { nodes: first, term };
     return isDown ? _("voted for {nodes} in term {term}", facts) : _("voted for {nodes}", facts);
   }
 
