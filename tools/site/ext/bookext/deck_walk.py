@@ -12,7 +12,7 @@ from bookext.deck_text import divided, without_asides
 LINES = range(5, 12)  # on one slide
 
 # An aside names a variable, as in "the WAL, w," or "the WAL (w)", for a tour of etcd's source.
-VARIABLE = re.compile(r"[a-z]{1,4}(?:\.[a-z]{1,2})?")
+VARIABLE = re.compile(r"false|[a-z]{1,4}(?:\.[a-z]{1,2})?")
 BEFORE_ASIDE = re.compile(r"(?<=\w),\s+$|\s*[(（]$")
 AFTER_ASIDE = re.compile(r"^(?:[,)）]|(?=\.))")
 
