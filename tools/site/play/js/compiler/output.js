@@ -3,7 +3,7 @@
 
 import { _ } from "../../../../drawing/language.js";
 
-const KEPT_BYTES = 65536; // at each end
+const KEPT_BYTES = 40960; // at each end
 
 export class Output {
   #buffer = new Uint8Array(2 * KEPT_BYTES); // the second half is a ring

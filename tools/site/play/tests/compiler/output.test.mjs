@@ -10,13 +10,13 @@ function kept(...texts) {
 }
 
 test("an output that fits is kept whole", () => {
-  for (const text of ["", "任期".repeat(20000), "x".repeat(131072)]) assert.equal(kept(text), text);
+  for (const text of ["", "任期".repeat(12000), "x".repeat(81920)]) assert.equal(kept(text), text);
 });
 
 test("a failed check's message survives any amount of debug output", () => {
-  for (const size of [131072, 196600, 1000000]) {
+  for (const size of [81920, 122872, 1000000]) {
     const text = kept("first", "x".repeat(size), "任期 is wrong").replace(/x+/g, "x");
-    const gap = `… ${size + 20 - 131072} more bytes of output are left out`;
+    const gap = `… ${size + 20 - 81920} more bytes of output are left out`;
     assert.equal(text, `firstx\n${gap}\nx任期 is wrong`);
   }
 });
