@@ -57,7 +57,10 @@ export async function checkListings({ check, axe, browser, root }) {
       [],
     );
     await it.edit("maybeCommit");
-    await page.getByText(/Downloads the compiler once, \d+ MB/).waitFor();
+    await page
+      .locator("raft-listings")
+      .getByText(/Downloads the compiler once, \d+ MB/)
+      .waitFor();
     await it.result();
     assert.match(await it.run(), /^\d+ tests ran and passed\./);
   });
