@@ -54,6 +54,9 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 17)
   # Clang 19 warns of [x = x], which Clang 14 needs in order to capture a structured binding.
   add_compile_options(-Wno-shadow)
+  # It also warns that std::stable_sort in libstdc++ 12 calls a deprecated function. GCC and
+  # Clang 16 still report deprecated calls in our own code.
+  add_compile_options(-Wno-deprecated-declarations)
 endif()
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # failures say code/raft/log.cpp
 
