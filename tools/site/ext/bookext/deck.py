@@ -32,13 +32,8 @@ MAX_WORDS = 80  # of invariants or of the summary, on one slide
 MAX_RUNNING_WORDS = 28  # about two lines
 MAX_IDEA_CHARACTERS = 300
 MAX_ANSWER_CHARACTERS = 310
-MAX_LABEL_WORDS = 9  # a caption this short names its picture, but does not explain it
-MAX_LEGEND_WORDS = 20
-LEGEND = re.compile(r"\bEach [^.]*\.$")  # the caption ends by saying how to read the picture
 LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a summary
-INSTRUCTION = re.compile(r"(?:Click|Drag|Move|Select|Step through)\b")  # needs a figure's controls
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
-DESCRIPTION = re.compile(r'<svg [^>]*?(?:aria-label="|><title [^>]*>)([^"<]*)')
 EXCERPT = re.compile('<figure class="excerpt')  # a folded excerpt starts with its fold
 LABELLED = re.compile(r"\*\*[^*]+\.\*\*")  # a paragraph that opens with a heading in bold
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
@@ -293,17 +288,11 @@ def _picture(figure: nodes.Element, section: nodes.section) -> Slide:
     """Returns a slide with the drawing and the start of its caption. The notes have all of it."""
     caption = list(figure.findall(nodes.paragraph))
     title, lead = _title(section), opening(caption[0]) if caption else []
-    source = english(caption[0]) if caption else ""
-    if more := FIGURE_STATE.findall(figure.astext()):
+    if state := FIGURE_STATE.search(figure.astext()):
         # The title links to the figure on the chapter's page, which has the controls.
         title = [raw(f'<a href="#{figure["attrs"]["id"]}">'), *title, raw("</a>")]
-        lead = [] if INSTRUCTION.match(source) else lead[:1]
-    elif len(source.split()) <= MAX_LABEL_WORDS and (more := DESCRIPTION.findall(figure.astext())):
-        lead = []
-    elif len(source.split()) <= MAX_LEGEND_WORDS and LEGEND.search(source):
-        more = DESCRIPTION.findall(figure.astext())
-    for text in more[:1]:
-        lead += opening(nodes.paragraph("", f" {unescape(text)}"), MAX_IDEA_CHARACTERS)
+        sentence = nodes.paragraph("", f" {unescape(state[1])}")
+        lead = lead[:1] + opening(sentence, MAX_IDEA_CHARACTERS)
     return Slide("picture", title, [drawing(figure)], [*caption, *_prose(section)], as_lead(lead))
 
 

@@ -20,8 +20,6 @@ BEFORE_REFERENCE, AFTER_REFERENCE = (
     re.compile(r"\s*[(（](?:see\s|见)?\s*$"),
     re.compile(r"^\s*[)）]"),
 )
-# A sentence in parentheses, or one about the page's picture and its controls.
-ASIDE = re.compile(r"^\s*[(（]|[Tt]he\spicture|go\sback\sto|图中|退回到")
 MAX_LEAD_CHARACTERS = 220  # two lines on a slide
 
 Sentence = list[nodes.Node]
@@ -109,7 +107,7 @@ def opening(paragraph: nodes.Element, characters: int = MAX_LEAD_CHARACTERS) -> 
         length = sum(width(text_of(one)) for one in found)
         # A sentence such as "No." needs the next one.
         is_full = length > characters / 4 and length + width(text_of(sentence)) > characters
-        if found and (is_full or introduces(sentence) or ASIDE.search(text_of(sentence))):
+        if found and (is_full or introduces(sentence)):
             break
         found.append(sentence)
     return found
