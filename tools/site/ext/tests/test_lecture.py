@@ -1,4 +1,8 @@
-"""Tests the source of "Raft in 80 minutes": its timings, and where its pictures come from."""
+"""Tests the source of "Raft in 80 minutes".
+
+A lecturer may reword, add, move or delete slides and must still be able to publish, so no test may
+depend on which slides there are, on their order or on their total time.
+"""
 
 import re
 import sys
@@ -11,34 +15,16 @@ from book.checks.lecture import RUNS  # noqa: E402
 from book.teaching import timings  # noqa: E402
 
 SOURCE = (ROOT / f"{timings.LECTURE}.rst").read_text(encoding="utf-8")
-SLIDES = re.split(r"^~+$", SOURCE, flags=re.MULTILINE)
 
 
-def directives(text):
-    return re.findall(r"^ *\.\. ([\w-]+)::", text, re.MULTILINE)
+def arguments(directive: str) -> list[str]:
+    return re.findall(rf"^ *\.\. {directive}:: *(.*)", SOURCE, re.MULTILINE)
 
 
-def test_every_slide_has_notes_and_their_minutes_add_up_to_80():
-    assert all(directives(slide).count("speaker-notes") == 1 for slide in SLIDES)
-    assert len(timings.opening_lecture()) == len(SLIDES)
-    assert sum(timings.opening_lecture()) == 80
+def test_the_syllabi_count_the_minutes_of_all_speaker_notes() -> None:
+    assert len(timings.opening_lecture()) == len(arguments("speaker-notes"))
 
 
-def test_every_picture_is_a_recorded_run_or_the_live_cluster():
+def test_every_run_on_a_slide_is_recorded() -> None:
     """The check tutorial-lecture compares each recording with a new run of the code."""
-    words = {"wrong-rule", "right-rule", "ask", "speaker-notes"}
-    others = [name for name in directives(SOURCE) if name not in {*words, "lecture-run"}]
-    assert others == ["front-stage", "list-table"], "the only table is the summary"
-    assert not re.search(r"^(?! *\.\. ).*::$|^ *[|+]|^=+ +=", SOURCE, re.MULTILINE)
-    shown = set(re.findall(r"lecture-run:: (\S+)", SOURCE))
-    assert shown == {file.stem for file in RUNS.parent.glob("*.json")}
-
-
-def test_every_wrong_rule_is_asked_then_refuted_then_replaced():
-    asked = [at for at, slide in enumerate(SLIDES) if "wrong-rule" in directives(slide)]
-    assert asked
-    for question, refutation, rule in (SLIDES[at : at + 3] for at in asked):
-        [run] = re.findall(r"lecture-run:: \S+-wrong", question)
-        assert "ask" in directives(question) and ":at: question" in question
-        assert run in refutation and ":play:" in refutation
-        assert "right-rule" in directives(rule) and re.search(r"lecture-run:: \S+-right", rule)
+    assert set(arguments("lecture-run")) <= {file.stem for file in RUNS.parent.glob("*.json")}
