@@ -1,7 +1,7 @@
 """The check `executed`: executed.json says which listed functions a chapter's tests execute.
 
-`--rewrite` measures that, by compiling every chapter with a probe in each function. Otherwise the
-check only compares the names in the file with those in the code.
+The check compares the names in the file with those in the code. `--rewrite` measures each chapter
+whose entry is stale or missing, by compiling the chapter with a probe in each function.
 """
 
 from __future__ import annotations
@@ -34,9 +34,11 @@ def check(context: Context) -> Outcome:
     history = History()
     offered = chapters(history)
     if context.rewrite:
-        if why := listing_runs.absent():
+        entries = {chapter.slug: offer.record().get(chapter.slug, {}) for chapter in offered}
+        outdated = [each for each in offered if stale(history, each, entries[each.slug])]
+        if outdated and (why := listing_runs.absent()):
             return Outcome(skipped=why)
-        entries = {chapter.slug: measured(history, chapter) for chapter in offered}
+        entries |= {chapter.slug: measured(history, chapter) for chapter in outdated}
         write_if_changed(offer.RECORD, json.dumps(entries, indent=1) + "\n")
         offer.record.cache_clear()
     problems = [

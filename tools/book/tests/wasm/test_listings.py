@@ -1,10 +1,13 @@
 """What the chapters offer to edit and run, and how stale entries of executed.json are noticed."""
 
 import copy
+import json
+from functools import cache
 
 import pytest
 
 from book.checks import executed, listings
+from book.checks.outcome import Context
 from book.listings import offer
 from book.wasm.listings import pack
 from weave.trees.history import History
@@ -57,6 +60,32 @@ def test_a_stale_entry_is_noticed(history, change, problem):
     change(entry)
     [found] = set(executed.stale(history, chapter, entry)).difference(before)
     assert problem in found
+
+
+def test_rewrite_measures_only_the_stale_and_missing_chapters(tmp_path, monkeypatch):
+    current = offer.record()
+    edited = copy.deepcopy(current) | {"a-deleted-chapter": {}}
+    edited["what-is-committed"]["functions"][COMMIT].popitem()
+    del edited["log"]
+    measured = []
+
+    def measure(_, chapter):
+        measured.append(chapter.slug)
+        return current[chapter.slug]
+
+    monkeypatch.setattr(offer, "RECORD", tmp_path / "executed.json")
+    monkeypatch.setattr(offer, "record", cache(offer.record.__wrapped__))
+    monkeypatch.setattr(executed, "measured", measure)
+    monkeypatch.setattr(executed.listing_runs, "absent", lambda: "")
+    # The result must not depend on whether the committed file is up to date.
+    monkeypatch.setattr(executed, "stale", lambda _, one, entry: entry != current[one.slug])
+    offer.RECORD.write_text(json.dumps(edited))
+    assert executed.check(Context(rewrite=True)).ok
+    assert measured == ["log", "what-is-committed"]
+    assert list(offer.record().items()) == list(current.items())
+
+    monkeypatch.setattr(executed.listing_runs, "absent", lambda: "no compiler")
+    assert not executed.check(Context(rewrite=True)).skipped and len(measured) == 2
 
 
 def test_a_bug_that_only_breaks_the_build_does_not_count_as_caught():
