@@ -154,5 +154,5 @@ def _programs(suites: list[str]) -> dict[str, Path]:
                 raise Refusal(
                     "Google Benchmark is not installed", "apt-get install libbenchmark-dev"
                 )
-            raise Refusal("the benchmarks do not compile:\n" + cmake.complaints(done.output)[:3000])
+            raise Refusal("the benchmarks do not compile:\n" + cmake.error_excerpt(done.output))
     return {s: where / f"{s}_bench" for s in there}

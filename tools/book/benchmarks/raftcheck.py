@@ -14,6 +14,7 @@ from book.benchmarks import measuring
 from book.common import process, terminal
 from book.common.refusal import Refusal
 from book.common.tables import aligned
+from book.cpp import cmake
 from book.exercises import step_programs, steps
 from book.raftcheck import program
 
@@ -45,7 +46,8 @@ def _finished_tutorial(folder: Path) -> list[str | Path]:
     step_programs.write_sources(folder, steps.solution(last.step))
     if not (done := step_programs.build(folder, last.step)).ok:
         raise Refusal(
-            f"the tutorial's node does not compile:\n{done.tail()}", "fix the errors above"
+            f"the tutorial's node does not compile:\n{cmake.error_excerpt(done.output)}",
+            "fix the errors above",
         )
     return [folder / step_programs.PROGRAM, *steps.features(last)]
 

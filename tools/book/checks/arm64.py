@@ -56,7 +56,7 @@ def unit_tests() -> Iterator[Outcome]:
     if done.ok:
         done = cmake.build(build_dir, programs)
     if not done.ok:
-        raise Refusal(f"the tests do not build for arm64:\n{cmake.complaints(done.output)[-3000:]}")
+        raise Refusal(f"the tests do not build for arm64:\n{cmake.error_excerpt(done.output)}")
     for name in programs:
         report = build_dir / f"{name}.xml"
         report.unlink(missing_ok=True)

@@ -1,5 +1,5 @@
-"""Checks of the C++: every stage built warning-free and tested, and the last one again with another
-compiler and under the sanitizers."""
+"""Checks of the C++: every stage built and tested, and the last one again with another compiler and
+under the sanitizers. Warnings fail only the checks of `--deep` and `--all`."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from functools import cache
 from pathlib import Path
 
 from book.checks import etcd_scripts, reading
-from book.checks.outcome import Context, Outcome, broken, combined, of_junit
+from book.checks.outcome import Context, Outcome, broken, combined, of_errors, of_junit
 from book.common import process
 from book.common.paths import BUILD
 from book.cpp import cmake, programs, shared_build
@@ -74,8 +74,11 @@ def _compiled(done: process.Done, where: Path, strict: bool, targets: tuple[str,
     done = cmake.build(where, targets, keep_going=True, has_deadline=False)
     if not done.ok:
         return "the build failed:\n" + cmake.complaints(done.output)
-    warnings = cmake.warned(done.output) if strict else ""
-    return "the build has warnings:\n" + warnings if warnings else ""
+    if strict and (warnings := cmake.warned(done.output)):
+        # ccache supplied objects in spite of -Werror. If they stayed, the next run would pass.
+        cmake.build(where, ["clean"])
+        return "the build has warnings:\n" + warnings
+    return ""
 
 
 def _report(name: str) -> Path:
@@ -169,7 +172,7 @@ def _has_programs(stage: Stage) -> bool:
 
 
 def whole_stage(name: str, context: Context) -> Outcome:
-    """A stage's rooms compile without a warning, and the tests that it is about pass; at the last
+    """A stage's rooms compile, and the tests that it is about pass; at the last
     one, these are all that the check `core` does not run in the same run. Programs are built at
     every eighth stage, with those of the pictures."""
     where, complaint = _built_briefly(name) if context.brief else _built_stage(name, context.named)
@@ -218,7 +221,7 @@ def core(_: Context) -> Outcome:
     tree = stage_tree()
     where = shared_build.directory(tree)
     configured = shared_build.configure(tree, target=" ".join(CORE_PROGRAMS))
-    if complaint := _compiled(configured, where, True, CORE_PROGRAMS):
+    if complaint := _compiled(configured, where, False, CORE_PROGRAMS):
         return broken(complaint)
     return _not_empty(_tested(where, CORE, list(CORE_PROGRAMS)))
 
@@ -236,18 +239,49 @@ def _built_stage(name: str, whole: bool) -> tuple[Path, str]:
     where = shared_build.directory(tree)
     configured = shared_build.configure(tree, replaced(name), _tests(stage))
     targets = () if _has_programs(stage) or whole else (TESTS, *_rooms(tree))
-    return where, _compiled(configured, where, True, targets)
+    return where, _compiled(configured, where, False, targets)
+
+
+def warnings(stages: tuple[str, ...], _: Context) -> Outcome:
+    """Fails on the warnings that `./book test` tolerates in its `stages`. The last stage must also
+    be free of warnings with the other version of clang that the setup accepts."""
+    outcomes = []
+    for name in stages:
+        where, complaint = _built_stage(name, whole=False)
+        if complaint:
+            return broken(complaint)
+        outcomes.append(_without_warnings(where, reading.compiled_entries(where)))
+    others = [clang for clang in cmake.QUICK if clang != cmake.quick_compiler()]
+    return combined([*outcomes, *map(_last_stage_parsed_by, others)])
+
+
+def _last_stage_parsed_by(compiler: str) -> Outcome:
+    if not shutil.which(compiler):
+        return Outcome(skipped_tests=(f"{compiler} is not installed",))
+    where = stage_tree() / f"t-{compiler}"
+    done = cmake.configure(where.parent, where, compiler=compiler)
+    if not done.ok:
+        return broken("CMake could not configure the tree:\n" + done.output)
+    # The oracle's test includes a header that only a build generates.
+    return _without_warnings(where, reading.entries(where, r"(?!raftpb_oracle_test\.)\w+"))
+
+
+def _without_warnings(where: Path, entries: list[reading.Entry]) -> Outcome:
+    found = [f"FAILED {where}\n{text}" for text in reading.diagnostics(where.parent, entries)]
+    return of_errors(len(entries), found, "\n".join(found))
 
 
 def every_source(_: Context) -> Outcome:
-    """What a stage's own check leaves out is read: the tests that it is not about, and programs."""
+    """No source of any stage has a warning, including those that the stage's own check leaves out:
+    the tests that it is not about, and programs."""
     wrong, count = [], 0
     for stage in reversed(story.load().stages):
         where, complaint = _built_stage(stage.name, whole=False)
         tree = where.parent
         built = "|".join([*_rooms(tree), r"explor\w+"])
         others = r"\w+_test_others" if _has_programs(stage) else rf"(?!(?:{built})\.)\w+(?<!_test)"
-        entries = reading.entries(where, others, "code")
+        entries = reading.compiled_entries(where)
+        entries += [e for e in reading.entries(where, others, "code") if e not in entries]
         complaints = [complaint] if complaint else reading.diagnostics(tree, entries)
         wrong += [f"{stage.name}: {said}" for said in complaints]
         count += len(entries)
@@ -320,6 +354,12 @@ def _clangs() -> list[str]:
     ]
 
 
+def _sanitizing_compiler(runtime: str) -> str:
+    """Returns a clang whose runtime for a sanitizer is installed, or else g++. The installed
+    runtime may belong to another version than the clang of the other builds."""
+    return next((name for name in _clangs() if _has_runtime(name, runtime)), "g++")
+
+
 def _with_names(*options: str) -> str:
     """A sanitizer's options. By itself it looks for the symbolizer of its own version alone.
     Without one, a report names no function, and no suppression fits."""
@@ -331,12 +371,12 @@ def _with_names(*options: str) -> str:
 def _sanitized(where: Path, targets: tuple[str, ...], fuzzers: bool = False) -> str:
     """Builds with both sanitizers, and returns the errors, if any. The fuzzers have their own
     build, because their instrumentation would slow down the tests."""
-    found = [name for name in _clangs() if _has_runtime(name, "asan")]
+    compiler = fuzzing_compiler() if fuzzers else _sanitizing_compiler("asan")
     return _built(
         where.parent,
         where,
-        strict=bool(found),
-        compiler=fuzzing_compiler() if fuzzers else next(iter(found), ""),
+        strict=compiler != "g++",
+        compiler=compiler,
         targets=targets,
         sanitize="address,undefined",
         flags=f"-O0 {TRACED}",
@@ -349,7 +389,6 @@ def asan(_: Context) -> Outcome:
     second compiler's warnings and the sanitizers' reports for the price of one build. Without
     clang, g++ does it, and there is no second opinion on warnings.
     """
-    found = [name for name in _clangs() if _has_runtime(name, "asan")]
     tree = stage_tree()
     where = tree / "t-asan"
     if complaint := _sanitized(where, (TESTS,)):
@@ -362,7 +401,7 @@ def asan(_: Context) -> Outcome:
         env["ASAN_OPTIONS"] = _with_names("detect_leaks=0")
         outcome = _tested(where, "asan", programs, env)
         outcome.log = "leak detection is off: this system forbids ptrace\n" + outcome.log
-    if not found:
+    if _sanitizing_compiler("asan") == "g++":
         outcome.log = (
             "built with g++: clang++-16 or newer with its runtime is not installed\n" + outcome.log
         )
@@ -415,9 +454,8 @@ def tsan(_: Context) -> Outcome:
     tree = stage_tree()
     where = tree / "t-tsan"
     programs = threaded(tree)
-    if complaint := _built(
-        tree, where, strict=False, targets=tuple(programs), sanitize="thread", flags=f"-O0 {TRACED}"
-    ):
+    how = {"compiler": _sanitizing_compiler("tsan"), "sanitize": "thread", "flags": f"-O0 {TRACED}"}
+    if complaint := _built(tree, where, False, tuple(programs), **how):
         return broken(complaint)
     prefix = _fixed_addresses(where / programs[0])
     if prefix is None:

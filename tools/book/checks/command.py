@@ -134,13 +134,13 @@ def _without_cost(checks: Sequence[Check]) -> list[str]:
 def _install(chosen: Sequence[Check]) -> None:
     """Installs the largest package group first, since it usually contains the others."""
     groups = sorted({check.tools for check in chosen}, key=lambda g: (-len(needs.GROUPS[g]), g))
-    covered: set[str] = set()
+    covered: set[needs.Need] = set()
     for group in groups:
-        packages = {need.name for need in needs.GROUPS[group]}
+        packages = set(needs.GROUPS[group])
         if not packages <= covered:
             install.ensure(group)
             covered |= packages
-    if any(need.name in covered for need in needs.NPM):
+    if covered.issuperset(needs.NPM):
         npm.install(npm.OPTIONS["test"])
     if any(check.name in ("complete-site", code.CORE) for check in chosen):
         checkouts.download_for_site()  # during the run, it would outdate pages that checks read

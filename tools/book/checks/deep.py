@@ -42,6 +42,7 @@ from book.checks import (
     python_tests,
     raftcheck,
     raftcheck_adapters,
+    readme,
     remedies,
     simulation,
     style,
@@ -60,7 +61,7 @@ from book.lab.cluster import etcds
 _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
 IN_BROWSERS = (
-    *("glance", "pages", "firefox", "chinese", "paper", "reading"),
+    *("glance", "pages", "firefox", "chinese", "paper", "reading", "readme"),
     *("compiled", "listings", "player", "verdicts"),
 )
 PAGES_COMPILER = (
@@ -96,12 +97,14 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             "guarded and clean trees preprocess to the same text",
             weave_commands.check_trees_equal,
             TREE + WEAVE,
+            tools="stages",
         ),
         _deep(
             "symbols",
             "the incremental symbol index equals a Doxygen run over each whole stage",
             symbols.check,
             TREE + WEAVE,
+            tools="excerpts",
         ),
         _deep(
             "weave-tests",
@@ -197,10 +200,11 @@ def _of_the_node(stages: list[str]) -> list[Check]:
     return [
         _deep(
             "every-source",
-            "every stage also compiles the tests and programs of earlier stages without warnings",
+            "no stage has a warning, even in the tests and programs of earlier stages",
             code.every_source,
             TREE + WEAVE + ("chapters", "exercises"),
             needs=tuple(f"stage-{name}" for name in stages),
+            tools="stages",
         ),
         _deep(
             OPTIMISED,
@@ -217,6 +221,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             TREE + WEAVE,
             counts=code.last_tree,
             needs=(OPTIMISED,),
+            tools="stages",
         ),
         _deep(
             "asan",
@@ -249,6 +254,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             "small concurrent programs pass in every interleaving with up to two preemptions",
             exploration.check,
             TREE + WEAVE + ("tools/book/lab/exploration",),
+            tools="stages",
         ),
         _deep(
             "simulation",
@@ -256,6 +262,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             simulation.check,
             TREE + WEAVE + ("tools/book/lab/simulation",),
             needs=(OPTIMISED,),
+            tools="stages",
         ),
     ]
 
@@ -269,6 +276,7 @@ def _of_members() -> list[Check]:
             TREE + WEAVE,
             counts=code.last_tree,
             needs=(OPTIMISED,),
+            tools="stages",
         ),
         _deep(
             "cluster",
@@ -501,6 +509,7 @@ def _beside_etcd() -> list[Check]:
             BOOK,
             depth=Depth.DEEP,
             needs=("book",),
+            tools="site",
         ),
         _deep(
             "etcd-names",
@@ -508,6 +517,7 @@ def _beside_etcd() -> list[Check]:
             etcd_names.check,
             BOOK,
             depth=Depth.DEEP,
+            tools="excerpts",
         ),
     ]
 
@@ -686,11 +696,19 @@ def _of_pages() -> list[Check]:
             BOOK + ("book",),
         ),
         _deep(
+            "readme",
+            "the README's first commands succeed, in their order, in a new minimal Debian 12",
+            readme.check,
+            (*BOOK, "book", "README.md", "CMakePresets.json", "package.json"),
+            tools="readme",
+        ),
+        _deep(
             "catalogues",
             "translations preserve the code, links and numbers of the English text",
             chinese.catalogues,
             ("locale", "tools/book/translation", *WEAVE),
             depth=Depth.DEEP,
+            tools="catalogues",
         ),
         _deep(
             "complete-site",

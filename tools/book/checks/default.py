@@ -33,7 +33,7 @@ def checks(story: Story) -> list[Check]:
     """The check `core` runs before the others of `./book test`, and so gets every processor."""
     core = _test(
         code.CORE,
-        "the Raft node builds without warnings and passes its tests, including etcd's scripts",
+        "the Raft node builds and passes its tests, including etcd's scripts",
         code.core,
         TREE + WEAVE,
         counts=code.last_tree,
@@ -58,11 +58,12 @@ def _other_checks(story: Story) -> list[Check]:
             "modules, stage guards, names and prose follow the book's lint rules",
             weave_commands.lint,
             BOOK + ("README.md", "CONTRIBUTING.md"),
+            tools="excerpts",
         ),
         *style.checks(deep=False),
         _test(
             LAST_BUILD,
-            "the last stage compiles without a warning",
+            "the last stage compiles",
             code.last_build,
             TREE + WEAVE,
             counts=code.last_tree,
@@ -82,6 +83,7 @@ def _other_checks(story: Story) -> list[Check]:
             else check
             for check in per_chapter
         ),
+        _warnings(story),
         *evening.checks(),
         *lecture.checks(),
         _test(
@@ -90,6 +92,7 @@ def _other_checks(story: Story) -> list[Check]:
             weave_commands.coverage,
             TREE + WEAVE + ("chapters",),
             counts=weave_commands.coverage_inputs,
+            tools="excerpts",
         ),
         _test(
             "exercise-edits",
@@ -97,12 +100,14 @@ def _other_checks(story: Story) -> list[Check]:
             exercises.check_edits,
             TREE + WEAVE + ("exercises",),
             after=("coverage",),  # which fills the symbol index
+            tools="excerpts",
         ),
         _test(
             "syllabi",
             "every syllabus assigns the prerequisites of its chapters in time",
             syllabi.check,
             WEAVE + ("chapters", "docs/teaching", "tools/book/teaching"),
+            tools="none",
         ),
         _test(
             "scenes",
@@ -110,12 +115,14 @@ def _other_checks(story: Story) -> list[Check]:
             scenes.check,
             TREE + WEAVE + ("tools/site/ext",) + DRAWING,
             needs=(LAST_BUILD,),
+            tools="chapters",
         ),
         _test(
             "state-pictures",
             "the committed Graphviz diagrams match their sources",
             state_pictures.check,
             WEAVE + ("diagrams", "locale", "chapters", "docs", "index.rst"),
+            tools="catalogues",
         ),
         _test(
             "book",
@@ -123,6 +130,7 @@ def _other_checks(story: Story) -> list[Check]:
             pages.book,
             BOOK,
             after=("coverage",),  # which fills the symbol index
+            tools="site",
         ),
         _test(
             "links",
@@ -130,6 +138,7 @@ def _other_checks(story: Story) -> list[Check]:
             pages.links,
             BOOK,
             needs=("book",),
+            tools="site",
         ),
         _test(
             "search",
@@ -137,6 +146,7 @@ def _other_checks(story: Story) -> list[Check]:
             pages.search,
             BOOK,
             needs=("book",),
+            tools="site",
             has_tests=True,
         ),
         _test(
@@ -149,6 +159,22 @@ def _other_checks(story: Story) -> list[Check]:
             has_tests=True,
         ),
     ]
+
+
+def _warnings(story: Story) -> Check:
+    """`--deep` builds the other stages with -Werror. This check covers those of `./book test`."""
+    stages = (*(s.name for s in story.stages if s.chapter in END_TO_END), story.last.name)
+    return Check(
+        "warnings",
+        "the stages of ./book test have no warning, and the last has none with either clang",
+        partial(code.warnings, stages),
+        TREE + WEAVE + ("chapters", "exercises"),
+        depth=Depth.DEEP,
+        quick=False,
+        needs=(LAST_BUILD,),
+        after=tuple(f"stage-{name}" for name in stages),  # which build in the same directories
+        tools="warnings",
+    )
 
 
 def _before(stages: list[str]) -> dict[str, str]:
@@ -168,7 +194,7 @@ def _of_stages(story: Story) -> list[Check]:
     return [
         Check(
             f"stage-{stage.name}",
-            "the stage builds without warnings and passes its tests",
+            "the stage builds and passes its tests",
             partial(code.whole_stage, stage.name),
             TREE + WEAVE + ("chapters", "exercises"),
             depth=Depth.TEST if stage is story.last else Depth.DEEP,

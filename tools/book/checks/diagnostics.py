@@ -20,7 +20,7 @@ from weave.lint.rooms import LIBRARIES
 
 PROBES = Path(__file__).with_name("diagnostics.cpp")
 PROBED_MODULE = "wal"
-FLAGS = ("-Werror", "-Wthread-safety")
+FLAGS = ("-Wthread-safety",)
 # The precompiled header, passed with -include, is what makes a dropped Error a warning.
 MODULE_FLAGS = ("-include",)
 EXPECTED = re.compile(r"// rejected: (\S+)$")
@@ -34,7 +34,7 @@ def check(_: Context) -> Outcome:
     build = shared_build.directory(tree)
     (probed,) = reading.entries(build, PROBED_MODULE, "code")
     if "clang" not in shlex.split(probed["command"])[0]:
-        return broken("only clang checks the locks; install it with ./book setup")
+        return Outcome(skipped="clang is not installed, and g++ does not check the locks")
     modules = "|".join(f"{module}|{module}_test" for module in LIBRARIES)
     problems = [
         f"{entry['file']} is compiled without {flag}"
@@ -68,5 +68,5 @@ def _compile_probes(entry: reading.Entry) -> str:
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         words[words.index("-c") + 1] = str(PROBES)
         words[words.index("-o") + 1] = f"{scratch}/probes.o"
-        command = [*words, "-fsyntax-only", "-ferror-limit=0"]
+        command = [*words, "-fsyntax-only", "-Werror", "-ferror-limit=0"]
         return process.run(command, cwd=Path(entry["directory"]), timeout=300).output

@@ -22,6 +22,7 @@ TAIL = 40
 # Starts a line that names a failure, or that gives its cause above a long stack trace.
 FAILED = re.compile(
     r"not ok |FAILED|\[  FAILED  \] \S+\.|==\d+== ?ERROR|WARNING: ThreadSanitizer|  what\(\):"
+    r"|\S.*: (?:fatal )?error: "
 )
 MAX_REPEATED = 3  # failures of one check that are named again below the table
 # Seconds between the lines of a log that name the running checks: during a build, and otherwise.

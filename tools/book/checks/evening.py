@@ -15,6 +15,7 @@ from book.checks import evening_rules
 from book.checks.outcome import Check, Context, Outcome, of_errors
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from book.exercises import step_check, step_failures, step_programs, steps
 from book.exercises.model import Exercise, Run
 from weave.files import write_if_changed
@@ -78,7 +79,7 @@ def _node(text: str, number: int) -> Iterator[tuple[str, Path]]:
         step_programs.write_sources(folder, text)
         built = step_programs.build(folder, number)
         if not built.ok:
-            raise Refusal(f"step {number} does not compile:\n{built.output[:2000]}")
+            raise Refusal(f"step {number} does not compile:\n{cmake.error_excerpt(built.output)}")
         yield str(folder / step_programs.PROGRAM), folder / "out"
 
 

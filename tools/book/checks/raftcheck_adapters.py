@@ -7,6 +7,7 @@ from pathlib import Path
 from book.checks.outcome import Context, Outcome, broken
 from book.common import process
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.lab.conformance import peers
 from book.raftcheck import program
@@ -60,5 +61,8 @@ def rawnode() -> Path:
     flags = ["-std=c++20", "-O1", "-DRAFT_CHECK_INVARIANTS=false", f"-I{code}"]
     done = process.run(["c++", *flags, unit, "-o", built], timeout=900)
     if not done.ok:
-        raise Refusal(f"the adapter of RawNode does not build:\n{done.tail(30)}", "fix the code")
+        raise Refusal(
+            f"the adapter of RawNode does not build:\n{cmake.error_excerpt(done.output)}",
+            "fix the code",
+        )
     return built

@@ -1,5 +1,6 @@
 """Checks sources for errors and warnings with -fsyntax-only, which takes at most half the time of
-compiling them. ccache caches the diagnostics, as it does object files."""
+compiling them. ccache caches the diagnostics, as it does object files, so a source that a build has
+compiled costs only a cache lookup."""
 
 from __future__ import annotations
 
@@ -27,6 +28,16 @@ def entries(build: Path, pattern: str, folder: str = "") -> list[Entry]:
     every = json.loads((build / "compile_commands.json").read_text(encoding="utf-8"))
     target = re.compile(rf"{folder}/CMakeFiles/(?:{pattern})\.dir/")
     return [entry for entry in every if target.search(entry["command"])]
+
+
+def compiled_entries(build: Path) -> list[Entry]:
+    """Returns the compile commands whose object files exist."""
+    return [entry for entry in entries(build, r"\w+") if _object_file(entry).exists()]
+
+
+def _object_file(entry: Entry) -> Path:
+    words = shlex.split(entry["command"])
+    return Path(entry["directory"], words[words.index("-o") + 1])
 
 
 def diagnostics(tree: Path, sources: Iterable[Entry]) -> list[str]:
@@ -62,9 +73,14 @@ def _check_source(entry: Entry) -> str:
     """Returns the compiler's diagnostics for one source, or "" if there are none."""
     # Compile_commands.json omits the launcher.
     cached = ["ccache"] if shutil.which("ccache") else []
-    with tempfile.NamedTemporaryFile(prefix="book-", suffix=".d") as included:  # ccache reads it
-        more = ["-fsyntax-only", "-MD", "-MF", included.name]
-        command = [*cached, *shlex.split(entry["command"]), *more]
+    command = [*cached, *shlex.split(entry["command"])]
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        command += ["-MD", "-MF", f"{scratch}/source.d"]  # ccache reads this file
+        if cached and _object_file(entry).exists():
+            # Ninja does not repeat the warnings of an earlier build, but ccache does.
+            command[command.index("-o") + 1] = f"{scratch}/source.o"
+        else:
+            command.append("-fsyntax-only")
         done = process.run(
             command, cwd=Path(entry["directory"]), env=cmake.cache_env(), timeout=600
         )

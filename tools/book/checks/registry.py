@@ -19,6 +19,7 @@ def checks() -> list[Check]:
         report_costs,
         (in_repository(costs.EXPECTED),),
         quick=False,
+        tools="none",
     )
     for_readers = default.checks(book)
     exercises = tuple(c.name for c in for_readers if c.name.startswith("exercises-"))

@@ -142,14 +142,16 @@ SCRIPTS = ("eslint.config.mjs", "tools")
 RUFF_PACKAGE = "@astral-sh/ruff-wasm-nodejs"
 LINTERS = (
     Linter("clang-format", "C++ is formatted according to .clang-format", clang_format,
-           (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",)),
+           (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",),
+           tools="clang-format"),
     Linter("clang-tidy", "likely bugs in the C++ of the node and of raftcheck", tidy.lint,
            (".cpp",), ("code", "tools/raftcheck"), "clang-tidy-16",
            rules=(".clang-tidy", "chapters/story.toml"),
            deep=True, depth=Depth.ALL, tools="tidy"),
     Linter("ruff", "Python: formatting, imports, likely bugs", ruff,
            (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),
-    Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",)),
+    Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",),
+           tools="mypy"),
     Linter("eslint", "JavaScript: likely bugs, lines of at most 100 columns", eslint,
            (".js", ".mjs"), SCRIPTS, package="eslint", rules=("package-lock.json",),
            after=("prettier",)),
@@ -157,7 +159,7 @@ LINTERS = (
            (".js", ".mjs", ".css"), SCRIPTS, package="prettier", rules=("package.json",)),
     Linter("prose", "RST: each sentence starts a line, and lines have at most 100 columns",
            prose.lint, (".rst",), ("chapters", "docs", "exercises", "index.rst"),
-           depth=Depth.TEST, tools="test"),
+           depth=Depth.TEST, tools="none"),
 )  # fmt: skip
 REWRITING = {"clang-format", "ruff", "eslint", "prettier"}
 

@@ -44,6 +44,11 @@ LLD = "ld.lld-19"
 # Huge pages for a compiler's heap save a tenth to a fifth of its CPU time.
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
+ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", re.MULTILINE)
+# Ninja's status lines, and the commands that it repeats. A space follows the compiler's name in a
+# command, whereas a colon follows it in an error.
+NOISE = re.compile(r"FAILED:|ninja: (?!error|fatal)|: && |(\S*ccache )?\S*[gc]\+\+(-[\d.]+)? ")
+MAX_EXCERPT_CHARACTERS, MAX_LATER_ERRORS = 3000, 10
 
 
 def quick_compiler() -> str:
@@ -267,12 +272,17 @@ def warned(output: str) -> str:
 
 def complaints(output: str) -> str:
     """A build's output without its progress lines and without the command lines."""
-    kept = [
-        text
-        for text in output.splitlines()
-        if not STEP.match(text)
-        and not text.startswith(("FAILED:", "ninja:"))
-        and not re.match(r"(/\S+/)?(ccache )?\S*(g\+\+|clang\+\+|c\+\+)\S* ", text)
-        and not text.startswith(": && ")
-    ]
+    kept = [text for text in output.splitlines() if not (STEP.match(text) or NOISE.match(text))]
     return "\n".join(kept)
+
+
+def error_excerpt(output: str) -> str:
+    """Shortens a failed build's output for a message. Warnings and notes can fill many screens, so
+    a long output is shown from its first error on, followed by the next error lines."""
+    text = complaints(output)
+    first = ERROR.search(text)
+    if len(text) <= MAX_EXCERPT_CHARACTERS or not first:
+        return text[-MAX_EXCERPT_CHARACTERS:]
+    shown = text[first.start() :][:MAX_EXCERPT_CHARACTERS]
+    later = [line for line in ERROR.findall(text) if line not in shown]
+    return "\n".join([shown, *later[:MAX_LATER_ERRORS]])

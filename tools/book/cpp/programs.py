@@ -21,7 +21,7 @@ def build(
         done = cmake.build(build_dir, [target], on_progress)
     if not done.ok:
         raise Refusal(
-            f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],
+            f"the program {target} does not build:\n" + cmake.error_excerpt(done.output),
             "fix the code",
         )
     return build_dir / target

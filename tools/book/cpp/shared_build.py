@@ -23,9 +23,10 @@ def directory(tree: Path) -> Path:
 def configure(
     tree: Path, separate_sources: str = "", only_tests: Sequence[str] = (), target: str = ""
 ) -> process.Done:
-    """Configures `t/` with warnings as errors. `separate_sources` and `only_tests` (see
-    `cmake.options`) apply to earlier stages only, whose `t/` has a single user. The last stage has
-    one configuration. With a `target`, only the headers that it needs are precompiled."""
+    """Configures `t/`, where a warning is not an error, because readers' compilers differ from
+    ours. `separate_sources` and `only_tests` (see `cmake.options`) apply to earlier stages only,
+    whose `t/` has a single user. The last stage has one configuration. With a `target`, only the
+    headers that it needs are precompiled."""
     if tree.name == story.load().last.name:
         separate_sources, only_tests = "", ()
     return cmake.configure(
@@ -33,7 +34,6 @@ def configure(
         directory(tree),
         target=target,
         key=_installed_libraries(),
-        werror=True,
         alone=separate_sources,
         only_tests=only_tests,
     )
@@ -52,7 +52,7 @@ def program(tree: Path, target: str, on_progress: cmake.Tell | None = None) -> P
         done = cmake.build(directory(tree), [target], on_progress)
     if not done.ok:
         raise Refusal(
-            f"the program {target} does not build:\n" + cmake.complaints(done.output)[-3000:],
+            f"the program {target} does not build:\n" + cmake.error_excerpt(done.output),
             "fix the code",
         )
     return directory(tree) / target

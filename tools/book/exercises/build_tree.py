@@ -100,7 +100,7 @@ class BuildTree:
         if not done.ok:
             raise Refusal(
                 f"{in_repository(self.exercise.path)}/{name} does not compile:\n"
-                f"{cmake.complaints(done.output)[:2000]}",
+                f"{cmake.error_excerpt(done.output)}",
                 "fix the exercise",
             )
         return program
@@ -110,7 +110,7 @@ class BuildTree:
         done, program = self.build(Recipe(program=scenario_files.PLAYER))
         if not done.ok:
             raise Refusal(
-                f"the scenario player does not compile:\n{cmake.complaints(done.output)[:2000]}",
+                f"the scenario player does not compile:\n{cmake.error_excerpt(done.output)}",
                 "fix the code",
             )
         return program

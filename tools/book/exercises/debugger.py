@@ -41,7 +41,7 @@ def program(exercise: Exercise, files: dict[str, str], progress: cmake.Tell | No
     with tree.locked():
         done, executable = tree.build(recipe)
     if not done.ok:
-        raise Refusal(cmake.complaints(done.output)[:4000], "fix the reported errors")
+        raise Refusal(cmake.error_excerpt(done.output), "fix the reported errors")
     return executable
 
 

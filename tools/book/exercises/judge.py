@@ -11,6 +11,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
+from book.cpp import cmake
 from book.exercises import backtrace, page, step_check, steps, workspace
 from book.exercises.build_tree import BuildTree, ReadersTree, Recipe
 from book.exercises.checker import Builder as Builder
@@ -99,7 +100,8 @@ def _hidden(tree: BuildTree, source: str) -> Path:
     done, program = tree.build(Recipe(source))
     if not done.ok:
         raise Refusal(
-            f"the hidden judge.cpp does not compile:\n{done.tail(12)}", "fix the reported errors"
+            f"the hidden judge.cpp does not compile:\n{cmake.error_excerpt(done.output)}",
+            "fix the reported errors",
         )
     return program
 

@@ -64,7 +64,8 @@ def _object_of(source: Path) -> Path:
             )
             if not done.ok:
                 raise Refusal(
-                    f"{in_repository(source)} does not compile:\n{done.tail(12)}",
+                    f"{in_repository(source)} does not compile:\n"
+                    + cmake.error_excerpt(done.output),
                     "undo any change with git checkout exercises/evening",
                 )
             temporary.replace(object_file)

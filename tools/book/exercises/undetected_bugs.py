@@ -71,7 +71,7 @@ def _built(exercise: Exercise, tree: BuildTree, target: str) -> Path:
     if not done.ok:
         raise Refusal(
             f"{exercise.toml}: with the bug, {target} does not compile:\n"
-            f"{cmake.complaints(done.output)[:2000]}",
+            f"{cmake.error_excerpt(done.output)}",
             "fix the exercise's bug definition",
         )
     return program

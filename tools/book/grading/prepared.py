@@ -172,7 +172,7 @@ def _trees(paper: Paper) -> dict[str, Any]:
 def _built(tree: BuildTree, recipe: Recipe, description: str) -> Path:
     done, program = tree.build(recipe)
     if not done.ok:
-        errors = cmake.complaints(done.output)[:2000]
+        errors = cmake.error_excerpt(done.output)
         for path, name in tree.names("test.cpp", None).items():
             errors = errors.replace(path, name)
         raise Refusal(

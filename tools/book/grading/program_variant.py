@@ -84,7 +84,7 @@ def _output(exercise: Exercise, source: str) -> str:
     with tree.locked():
         done, program = tree.build(Recipe(source))
         if not done.ok:
-            errors = cmake.complaints(done.output)[:2000]
+            errors = cmake.error_excerpt(done.output)
             raise Refusal(f"the variant of {exercise.id} does not compile:\n{errors}", remedy)
         ran = process.run([program], timeout=judge.LIMIT, errors_too=False)
     if not ran.ok:

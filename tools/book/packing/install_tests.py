@@ -72,9 +72,7 @@ def fetch_content(machine: LocalMachine) -> None:
         copy = machine.local_path(book) / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file, copy)
-    git = ("git", "-C", book, "-c", "user.name=book", "-c", "user.email=book@localhost")
-    for args in (("init", "-b", "main"), ("add", "."), ("commit", "--no-gpg-sign", "-qm", "Book")):
-        machine.run(*git, *args)
+    machine.commit_all(book)
     build_dir = _build_host_project(
         machine, "fetched", ["raft"], f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
     )

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import os
+import shlex
 import shutil
 from collections.abc import Sequence
 from pathlib import Path
@@ -12,6 +13,17 @@ from book.common.refusal import Refusal
 from book.setup import apt
 
 Arguments = Sequence[str | Path]
+SYSTEM_MOUNTS = (
+    "-t proc proc proc",
+    "--rbind /sys sys",
+    "--rbind /dev dev",
+    "-t tmpfs shm dev/shm",
+)
+LOGIN = {"HOME": "/root", "PATH": "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"}
+DEBIAN_HOSTS = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n"
+LOCAL_CERTIFICATES = Path("/usr/local/share/ca-certificates")
+MIRRORS = ("BOOK_ETCD_REPOSITORY", "BOOK_RAFT_REPOSITORY")  # addresses or local directories
+PASSED_ON = (*apt.PROXY_SETTINGS, "npm_config_registry", "BOOK_ETCD_SOURCE", *MIRRORS)
 
 
 class LocalMachine:
@@ -41,6 +53,13 @@ class LocalMachine:
             shutil.copy(source, self.local_path(target))
         return target
 
+    def commit_all(self, folder: Path) -> None:
+        """Turns a folder into a git repository with one commit on the branch `main`."""
+        git = ("git", "-C", folder, "-c", "user.name=book", "-c", "user.email=book@localhost")
+        self.run(*git, "init", "-b", "main")
+        self.run(*git, "add", ".")
+        self.run(*git, "commit", "--no-gpg-sign", "-qm", "Book")
+
     def install_packages(self, packages: str) -> None:
         """Installs Debian packages, separated by spaces. This machine already has them."""
 
@@ -56,11 +75,12 @@ class LocalMachine:
 class MinimalDebian(LocalMachine):
     """A minimal Debian 12 in a chroot."""
 
+    namespaces: tuple[str, ...] = ()  # the command prefix that isolates the system's processes
+
     def __init__(self, folder: Path) -> None:
         self.root, self.home = folder, Path("/root")
-        _require_success(
-            process.run(["debootstrap", "--variant=minbase", "bookworm", folder], timeout=1800)
-        )
+        debootstrap = ["debootstrap", "--variant=minbase", "bookworm", str(folder)]
+        _require_success(process.run([*self.namespaces, *debootstrap], timeout=1800))
         self.run("apt-get", "update")
 
     def command(self, args: Arguments) -> list[str]:
@@ -75,6 +95,35 @@ class MinimalDebian(LocalMachine):
 
     def remove(self) -> None:
         self.run("apt-get", "purge", "--autoremove", "-y", "raft-step-by-step")
+
+
+class IsolatedDebian(MinimalDebian):
+    """A minimal Debian 12 that can run ./book. It shares only the network and its settings with
+    this machine. Its mounts and processes end with each command."""
+
+    namespaces = ("unshare", "--mount", "--pid", "--fork", "--kill-child")
+
+    def __init__(self, folder: Path) -> None:
+        self._mounts = [*SYSTEM_MOUNTS]
+        self._variables = {name: os.environ[name] for name in PASSED_ON if name in os.environ}
+        super().__init__(folder)
+        hosts = Path("/etc/hosts")
+        self.local_path(hosts).write_text(DEBIAN_HOSTS + hosts.read_text("utf-8"), "utf-8")
+        if LOCAL_CERTIFICATES.is_dir():  # a proxy or a mirror may need them
+            shutil.copytree(LOCAL_CERTIFICATES, self.local_path(LOCAL_CERTIFICATES))
+        for name in MIRRORS:
+            if (mirror := Path(os.environ.get(name) or "/dev/null")).is_dir():
+                self._variables[name] = f"/mnt/{name}"
+                self.local_path(Path("/mnt", name)).mkdir()
+                self._mounts.append(f"--bind -r {shlex.quote(str(mirror.resolve()))} mnt/{name}")
+
+    def command(self, args: Arguments) -> list[str]:
+        mounts = "".join(f"mount {mount}; " for mount in self._mounts)
+        # The shell remains process 1, so that it reaps orphans. Ctrl-C is for the command alone.
+        script = f'set -e; cd "$0"; {mounts}trap : INT; chroot . "$@"; exit'
+        variables = [f"{name}={value}" for name, value in (LOGIN | self._variables).items()]
+        clean = ["env", "-i", "--default-signal=INT", *variables]
+        return [*self.namespaces, "sh", "-c", script, str(self.root), *clean, *map(str, args)]
 
 
 def require_root() -> None:

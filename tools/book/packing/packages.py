@@ -71,5 +71,5 @@ def _configure(source: Path, build_dir: Path, site: Path, options: Sequence[str]
 
 def _require_success(done: process.Done) -> None:
     if not done.ok:
-        errors = cmake.complaints(done.output)[-4000:]
+        errors = cmake.error_excerpt(done.output)
         raise Refusal(f"the packages could not be built:\n{errors}", "fix the errors above")

@@ -64,7 +64,7 @@ def build(code: Path, uses: list[Use], path: Path, options: Sequence[str]) -> Pa
     if done.ok:
         done = process.run([build_dir / "program"], timeout=60)
     if not done.ok:
-        errors = cmake.complaints(done.output)[-6000:]
+        errors = cmake.error_excerpt(done.output)
         raise Refusal(f"a program for the released API does not build:\n{errors}", REMEDY)
     return build_dir
 

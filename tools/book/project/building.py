@@ -7,7 +7,6 @@ files are compiled in the sandbox. After that, nothing in the tree runs outside 
 
 from __future__ import annotations
 
-import re
 import shutil
 from pathlib import Path
 
@@ -33,7 +32,6 @@ COMPILE_LIMITS = Limits(processes=running.TASKS, seconds=180)  # for each compil
 # ccache.
 STUB_HEADER = "code/holes/yours.hpp"
 INCLUDE_STUB_HEADER = '#include "holes/yours.hpp"\n#line 1\n'
-ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", re.MULTILINE)
 
 
 class Build:
@@ -152,5 +150,5 @@ class Build:
 
 
 def _first_error(output: str) -> str:
-    found = ERROR.search(cmake.complaints(output))
+    found = cmake.ERROR.search(cmake.complaints(output))
     return running.line(found[0]) if found else ""

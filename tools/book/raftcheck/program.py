@@ -47,7 +47,7 @@ def build(
 
 def _require(done: process.Done, target: str) -> None:
     if not done.ok:
-        errors = cmake.complaints(done.output)[-3000:]
+        errors = cmake.error_excerpt(done.output)
         raise Refusal(f"{target} does not build:\n{errors}", "fix the errors above")
 
 

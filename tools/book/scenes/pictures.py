@@ -57,7 +57,7 @@ def build_programs(
         done = cmake.build(build_dir, targets, on_progress)
         if not done.ok:
             raise Refusal(
-                "the scene programs do not compile:\n" + cmake.complaints(done.output)[:4000],
+                "the scene programs do not compile:\n" + cmake.error_excerpt(done.output),
                 "fix the code",
             )
     return build_dir

@@ -67,7 +67,7 @@ def build_player(stage: str | None = None, on_progress: cmake.Tell | None = None
     done = cmake.build(build_dir, [PLAYER], on_progress)
     if not done.ok:
         raise Refusal(
-            "the program does not compile:\n" + cmake.complaints(done.output)[:4000],
+            "the program does not compile:\n" + cmake.error_excerpt(done.output),
             "fix the code",
         )
     return build_dir / PLAYER

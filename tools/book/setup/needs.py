@@ -360,7 +360,17 @@ CLANG = _need(
     "the second compiler, which takes half of g++'s time",
     "tests and grading take longer, and the sanitizers use g++",
     command="clang++-16|clang++-19",
-    why="Systems without version 16, such as Debian 13, use version 19.",
+    why="Version 19 serves instead if it is already installed, or if the system lacks version 16, "
+    "as Debian 13 does. Only the check `warnings` needs both.",
+)
+EVERY_CLANG = tuple(
+    _need(
+        package,
+        "one of the two compilers that readers may have",
+        "the check `warnings` omits that compiler",
+        command=command,
+    )
+    for package, command in zip(CLANG.packages, CLANG.command.split("|"))
 )
 TEST = (
     _need(
@@ -538,8 +548,9 @@ PRINTING = (  # the tests have these two already
         needed=True,
     ),
 )
+BABEL = _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True)
 CHINESE = (
-    _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True),
+    BABEL,
     _need("fonts-arphic-gbsn00lp", "a Song face for print", "Chinese text uses a fallback font"),
     _need("fonts-wqy-microhei", "a Hei face for print", "Chinese headings use a fallback font"),
 )
@@ -594,6 +605,10 @@ def _without(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
     return tuple(need for need in needs if need.name not in names)
 
 
+def _only(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
+    return tuple(need for need in needs if need.name in names)
+
+
 WATCH = (
     _need(
         "python3-watchdog",
@@ -634,11 +649,19 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "java": JAVA,
     "tlc": JAVA + MAVEN,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
+    "none": (),
+    "excerpts": UNIFDEF + SYMBOLS,
+    "catalogues": (replace(BABEL, without="translations can't be checked"),),
+    "site": TEXT + NPM + _only(TEST, "python3-lxml"),
     "core": _without(COMPILE + GTEST, "make", "liblmdb-dev") + FAST_COMPILE,
     "stages": STAGES + SYMBOLS + FAST_COMPILE,
+    "warnings": STAGES + SYMBOLS + FAST_COMPILE + EVERY_CLANG,
     "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL,
     "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
-    "lint": NODE + NPM + _without(TEST, "ccache", "clang-16", "chromium-headless-shell"),
+    "lint": NODE + NPM,
+    "clang-format": _only(TEST, "clang-format-16"),
+    "mypy": _only(TEST, "mypy", "python3-pytest"),
+    "readme": DEBOOTSTRAP + GIT,
     "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
     "tool-tests": TOOLS + CURL + PAPER + DATES,

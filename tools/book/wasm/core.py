@@ -64,7 +64,7 @@ def build(
     done = cmake.build(where, targets, tell)
     if not done.ok:
         raise Refusal(
-            "the core does not build for wasm32-wasi:\n" + cmake.complaints(done.output)[:4000],
+            "the core does not build for wasm32-wasi:\n" + cmake.error_excerpt(done.output),
             "fix the code",
         )
     return where

@@ -53,6 +53,39 @@ def test_core_installs_only_the_compilers_and_the_test_framework(installed, monk
     assert installed == tools | {"libgtest-dev", "libgmock-dev"}
 
 
+@pytest.mark.parametrize(
+    ("name", "packages"),
+    [
+        ("prose", set()),
+        ("syllabi", set()),
+        ("lint", {"unifdef", "doxygen"}),
+        ("coverage", {"unifdef", "doxygen"}),
+        ("catalogues", {"python3-babel"}),
+        ("clang-format", {"clang-format-16"}),
+        ("mypy", {"mypy", "python3-pytest"}),
+    ],
+)
+def test_a_check_of_text_installs_only_what_it_uses(installed, name, packages):
+    command._install(selection.runnable(registry.checks(), [name]))
+    assert installed == packages
+
+
+def test_warnings_installs_each_clang_although_the_other_is_there(monkeypatch):
+    monkeypatch.setattr(install.apt, "has_apt", lambda: True)
+    monkeypatch.setattr(install, "_met_without_apt", lambda need: False)
+    monkeypatch.setattr(command.npm, "install", lambda _: None)
+    present = set()
+    monkeypatch.setattr(install.apt, "installed", lambda _: present)
+    monkeypatch.setattr(
+        install, "ensure", lambda g: present.update(n.name for n in install.missing(g))
+    )
+    checks = registry.checks()
+    install.ensure("read")
+    for depth, has_both in ((Depth.TEST, False), (Depth.DEEP, True)):
+        command._install(selection.runnable(checks, selection.for_depth(checks, depth).reasons))
+        assert present.issuperset(needs.CLANG.packages) == has_both
+
+
 def test_core_does_not_run_without_required_scripts(installed, tmp_path, monkeypatch):
     monkeypatch.setattr(checkouts, "CACHE", tmp_path)
     monkeypatch.setenv(checkouts.MODE, "required")

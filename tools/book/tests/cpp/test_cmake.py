@@ -1,4 +1,4 @@
-"""Tests the deadline of a build."""
+"""Tests the deadline of a build, and which of its output is shown."""
 
 from __future__ import annotations
 
@@ -6,6 +6,7 @@ import shutil
 
 import pytest
 
+from book.checks import display
 from book.cpp import cmake
 
 
@@ -30,3 +31,36 @@ def test_a_timeout_is_reported(slow_build):
 
 def test_a_build_without_a_deadline_finishes(slow_build):
     assert cmake.build(slow_build, has_deadline=False).ok
+
+
+@pytest.mark.parametrize(
+    "error",
+    [
+        "/usr/include/c++/12/bits/stl_tempbuf.h:263:8: error: 'f' is deprecated",
+        "/usr/bin/../lib/gcc/x86_64-linux-gnu/12/../../../../include/c++/12/map:1:2: error: no",
+        "/home/me/c++/book/code/raft/log.cpp:3:1: error: expected ';'",
+        "clang++-19: error: linker command failed with exit code 1",
+        "c++: fatal error: Killed signal terminated program cc1plus",
+        "ninja: error: unknown target 'raft_test'",
+    ],
+)
+def test_errors_are_kept_and_commands_are_not(error):
+    noise = [
+        "[1/2] Building CXX object a.o",
+        "FAILED: a.o",
+        "ccache /usr/bin/clang++-19 -c a.cpp",
+        "/usr/bin/c++  -c a.cpp",
+        "/usr/bin/aarch64-linux-gnu-g++ -c a.cpp",
+        ": && /usr/bin/g++ a.o",
+        "ninja: build stopped: subcommand failed.",
+    ]
+    assert cmake.complaints("\n".join([*noise, error])) == error
+
+
+def test_warnings_and_notes_do_not_displace_the_errors():
+    filler = ["a.cpp:1:1: warning: unused", "a.cpp:2:1: note: declared here"] * 200
+    errors = ["a.cpp:3:1: error: first", "b.cpp:4:1: error: second"]
+    lines = [*filler, errors[0], *filler, errors[1], *filler]
+    excerpt = cmake.error_excerpt("\n".join(lines))
+    assert set(errors) <= set(excerpt.splitlines()) and len(excerpt) < 4000
+    assert display.shortened(lines)[:2] == errors

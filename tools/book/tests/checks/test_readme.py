@@ -1,0 +1,32 @@
+"""Tests how the check `readme` finds, runs and judges its commands, without a new system."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+import pytest
+
+from book.checks import readme
+from book.packing.machines import LocalMachine
+
+SERVER = "trap 'exit 0' INT; echo Serving http://127.0.0.1:1/; sleep 60; exit 1"
+
+
+def test_the_commands_are_those_of_the_first_screen() -> None:
+    typed = [line.partition("#")[0].strip() for line in readme.commands()]
+    assert typed == ["./book read", "./book test --only core", "./book test"]
+
+
+def test_a_server_gets_ctrl_c_and_the_next_command_follows(tmp_path: Path) -> None:
+    lines = [f"touch first; {SERVER}", "ls first  # a comment"]
+    outcome = readme.run_in_order(LocalMachine(tmp_path), tmp_path, lines, tmp_path)
+    assert (outcome.passed, outcome.failed) == (2, 0)
+
+
+@pytest.mark.parametrize(
+    "line", ["false", "echo Break it could not be built: no", "echo Skipped 1 check:"]
+)
+def test_a_failed_or_incomplete_command_ends_the_trial(tmp_path: Path, line: str) -> None:
+    lines = ["true", line, "touch last"]
+    outcome = readme.run_in_order(LocalMachine(tmp_path), tmp_path, lines, tmp_path)
+    assert (outcome.passed, outcome.failed) == (1, 1) and not (tmp_path / "last").exists()

@@ -1,0 +1,96 @@
+"""Tests which checks fail on a compiler warning, and which compiler a sanitizer gets."""
+
+from __future__ import annotations
+
+import shutil
+from pathlib import Path
+
+import pytest
+
+from book.checks import code, registry
+from book.checks.outcome import Context, Depth
+from book.common.paths import ROOT
+from book.cpp import cmake, headers
+from weave import story
+
+LAST = story.load().last.name
+# Stands in for the book's build, of which only the option BOOK_WERROR matters here.
+PROJECT = """cmake_minimum_required(VERSION 3.21)
+project(small CXX)
+set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
+add_compile_options($<$<BOOL:${BOOK_WERROR}>:-Werror>)
+add_subdirectory(code)
+"""
+WARNING = "#if __clang_major__ == {}\n#warning planted\n#endif\n"
+
+pytestmark = pytest.mark.skipif(
+    not all(map(shutil.which, (*cmake.QUICK, "ccache"))), reason="needs ccache and both clangs"
+)
+
+
+@pytest.fixture
+def source(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
+    """The only source file of a tree that replaces the last stage's."""
+    tree = tmp_path / LAST
+    (tree / "code").mkdir(parents=True)
+    (tree / "CMakeLists.txt").write_text(PROJECT)
+    (tree / "code" / "CMakeLists.txt").write_text("add_library(base a.cpp)\n")
+    monkeypatch.setenv("CCACHE_DIR", str(tmp_path / "ccache"))
+    monkeypatch.setattr(code, "stage_tree", lambda *_: tree)
+    monkeypatch.setattr(code, "replaced", lambda _: "")
+    monkeypatch.setattr(headers, "folder", lambda _: None)
+    monkeypatch.setattr(cmake, "AT_ONCE", ())
+    return tree / "code" / "a.cpp"
+
+
+@pytest.mark.parametrize(("version", "passes"), [(16, False), (19, False), (99, True)])
+def test_a_warning_of_either_clang_fails_only_the_check_warnings(
+    source: Path, version: int, passes: bool
+) -> None:
+    source.write_text(WARNING.format(version))
+    assert code.last_build(Context()).ok
+    for _ in range(2):
+        outcome = code.warnings((LAST,), Context())
+        assert (outcome.ok, "warning: planted" not in outcome.log) == (passes, passes)
+
+
+def test_a_strict_build_keeps_failing_on_a_cached_warning(source: Path) -> None:
+    source.write_text(WARNING.format(16))
+    tree = source.parents[1]
+    assert not code._built(tree, tree / "lenient", strict=False)
+    for _ in range(2):
+        assert "planted" in code._built(tree, tree / "strict")
+
+
+def test_ci_looks_for_warnings_in_every_stage_of_the_first_depth() -> None:
+    checks = {check.name: check for check in registry.checks()}
+    tested = {n for n, check in checks.items() if "stage-" in n and check.depth is Depth.TEST}
+    assert checks["warnings"].depth is Depth.DEEP
+    assert {f"stage-{name}" for name in checks["warnings"].run.args[0]} == tested
+
+
+def test_clang_19_accepts_stable_sort(tmp_path: Path) -> None:
+    """The implementation in libstdc++ 12 calls a deprecated function."""
+    (tmp_path / "code").mkdir()
+    (tmp_path / "code" / "rooms.cmake").touch()
+    (tmp_path / "code" / "CMakeLists.txt").write_text("add_library(base a.cpp)\n")
+    (tmp_path / "code" / "a.cpp").write_text(
+        "#include <algorithm>\nvoid sortTwo(int* a) { std::stable_sort(a, a + 2); }\n"
+    )
+    project = (ROOT / "CMakeLists.txt").read_text()
+    before, _, repository_only = project.partition("#if STAGE")
+    (tmp_path / "CMakeLists.txt").write_text(before + repository_only.partition("#endif")[2])
+    assert not code._built(tmp_path, tmp_path / "b", compiler="clang++-19", plain=True)
+
+
+@pytest.mark.parametrize(
+    ("with_runtime", "expected"),
+    [({"clang++-16", "clang++-19"}, "clang++-16"), ({"clang++-19"}, "clang++-19"), (set(), "g++")],
+)
+def test_sanitizers_use_a_compiler_whose_runtime_is_installed(
+    source: Path, monkeypatch: pytest.MonkeyPatch, with_runtime: set[str], expected: str
+) -> None:
+    monkeypatch.setattr(code, "_has_runtime", lambda clang, _: clang in with_runtime)
+    monkeypatch.setattr(code, "_built", lambda *_, **how: f"stopped with {how.get('compiler')}")
+    for check in (code.asan, code.tsan):
+        assert check(Context()).log == f"stopped with {expected}"
