@@ -38,10 +38,14 @@ std::vector<UrlFlag> allUrlFlags() {
   return all;
 }
 
-// Returns a text that is equal for two URLs if they differ only in the use of TLS.
+// Returns a text that is equal for two URLs if they differ only in the use of TLS, or if
+// one has localhost and the other its address. Other names are not resolved, because the
+// result must be the same in every call.
 std::string socketOf(const std::string& url) {
-  const auto path = rafthttp::socketPathOf(url);
-  return path ? "unix:" + *path : url.substr(url.find(':') + 1);
+  if (const auto path = rafthttp::socketPathOf(url)) return "unix:" + *path;
+  std::string socket = url.substr(url.find(':') + 1);
+  if (!socket.starts_with("//localhost:")) return socket;
+  return "//" + rafthttp::hostToBind("localhost") + socket.substr(socket.find(':'));
 }
 
 // 0.0.0.0 includes the IPv6 addresses, which therefore cannot be bound a second time.

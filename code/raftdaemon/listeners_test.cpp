@@ -79,6 +79,8 @@ TEST(ListenUrls, EachAddressIsBoundOnce) {
   EXPECT_EQ(addressesOf("unix:/a,unix:///a"), "unix:/a ");
   EXPECT_EQ(addressesOf("unix://a:1,http://a:1"), "unix://a:1 http://a:1 ");
   EXPECT_EQ(addressesOf("http://[::1]:1,http://0.0.0.0:1"), "http://0.0.0.0:1 ");
+  EXPECT_EQ(addressesOf("http://localhost:1,http://127.0.0.1:1,http://[::1]:1"),
+            "http://localhost:1 http://[::1]:1 ");
 }
 
 TEST(ListenUrls, TheDefaultClusterHasEveryPeerUrlOnce) {

@@ -1,12 +1,15 @@
 // Tested by rafthttp/urls_test.cpp.
 #include "rafthttp/urls.hpp"
 
+#include <netdb.h>
 #include <netinet/in.h>
 #include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <array>
 #include <cerrno>
+#include <memory>
 #include <system_error>
 
 #include "base/check.hpp"
@@ -16,6 +19,32 @@ namespace rafthttp {
 namespace {
 
 constexpr std::size_t kMaxSocketPathBytes = sizeof(sockaddr_un::sun_path) - 1;
+
+// Only an address of this machine can be bound. The port of `address` must be 0.
+bool canBind(const addrinfo& address) {
+  const int probe = ::socket(address.ai_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
+  if (probe < 0) return false;
+  const bool isBound = ::bind(probe, address.ai_addr, address.ai_addrlen) == 0;
+  ::close(probe);
+  return isBound;
+}
+
+// Returns the first address of `host` in `family` that belongs to this machine.
+std::optional<std::string> localAddressOf(const std::string& host, int family) {
+  addrinfo hints{};
+  hints.ai_socktype = SOCK_STREAM;
+  addrinfo* found = nullptr;
+  if (::getaddrinfo(host.c_str(), nullptr, &hints, &found) != 0) return std::nullopt;
+  const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> all(found, &freeaddrinfo);
+  for (const addrinfo* each = found; each != nullptr; each = each->ai_next) {
+    if (each->ai_family != family || !canBind(*each)) continue;
+    std::array<char, NI_MAXHOST> text{};
+    const int error = ::getnameinfo(each->ai_addr, each->ai_addrlen, text.data(),
+                                    text.size(), nullptr, 0, NI_NUMERICHOST);
+    if (error == 0) return text.data();
+  }
+  return std::nullopt;
+}
 
 }  // namespace
 
@@ -65,7 +94,10 @@ base::Error removeStaleSocket(const std::string& path) {
 }
 
 std::string hostToBind(const std::string& host) {
-  if (host != "0.0.0.0") return host;
+  if (host != "0.0.0.0") {
+    if (const auto address = localAddressOf(host, AF_INET)) return *address;
+    return localAddressOf(host, AF_INET6).value_or(host);
+  }
   const int probe = ::socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0);
   if (probe < 0) return host;
   const int no = 0;

@@ -37,8 +37,10 @@ sockaddr_un unixAddressOf(const std::string& path);
 /// socket is in use. A missing file is not an error.
 base::Error removeStaleSocket(const std::string& path);
 
-/// Returns the host to bind for the host of a listen URL. As in Go, 0.0.0.0 includes
-/// IPv6, so the result for it is "::" unless the kernel has no IPv6.
+/// Returns the one address to bind for the host of a listen URL. As in Go, a name such as
+/// localhost stands for its IPv4 address if it has one, and 0.0.0.0 includes IPv6, so the
+/// result for it is "::" unless the kernel has no IPv6. Addresses of other machines are
+/// skipped; if none remains, the result is `host`, which then cannot be bound.
 std::string hostToBind(const std::string& host);
 
 }  // namespace rafthttp

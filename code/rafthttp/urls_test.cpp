@@ -96,6 +96,17 @@ TEST(Urls, TheIPv4WildcardAlsoAcceptsIPv6Peers) {
   EXPECT_TRUE(newClient("http://127.0.0.1:" + port, {})->Get("/version"));
 }
 
+// If the library got the name, it would try each of its addresses until one is free.
+TEST(Urls, ANameIsBoundAtItsIPv4AddressOnly) {
+  EXPECT_EQ(hostToBind("localhost"), "127.0.0.1");
+  EXPECT_EQ(hostToBind("::1"), "::1");
+  const TestMember one(member(1), "http://localhost:0");
+  const std::string port = std::to_string(one.listener->port());
+  EXPECT_TRUE(newClient("http://127.0.0.1:" + port, {})->Get("/version"));
+  EXPECT_EQ(Listener::open("http://localhost:" + port, newServer({})).error(),
+            std::errc::address_in_use);
+}
+
 #if STAGE >= PLANTED_BUGS
 TEST(UrlLimits, LongestUrlAndLongestSocketPathAreValid) {
   const std::string longest = "http://" + std::string(291, 'h') + ":1";

@@ -36,6 +36,13 @@ TEST(Sockets, TheIPv4WildcardAlsoAcceptsIPv6Clients) {
   EXPECT_TRUE(wasOpened(raftnet::connectTo("http://127.0.0.1:" + port)));
 }
 
+TEST(Sockets, ANameIsBoundAtItsIPv4AddressOnly) {
+  const auto server = HttpServer::open("http://localhost:0", [](HttpCall) {});
+  const std::string port = std::to_string((*server)->port());
+  EXPECT_TRUE(wasOpened(raftnet::connectTo("http://127.0.0.1:" + port)));
+  EXPECT_EQ(listenAt("http://localhost:" + port).error(), std::errc::address_in_use);
+}
+
 TEST(Sockets, AWildcardListenerIsReachedOnlyAtThisMachinesAddresses) {
   EXPECT_TRUE(isListenerFor("http://0.0.0.0:1", "http://127.0.0.1:1"));
   EXPECT_FALSE(isListenerFor("http://0.0.0.0:1", "http://127.0.0.1:2"));
