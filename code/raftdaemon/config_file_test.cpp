@@ -150,6 +150,30 @@ TEST(ConfigFile, EncodingsAndStylesGiveTheSameFlags) {
             (FlagValues{{"key-file", "k"}, {"peer-key-file", "k"}}));
 }
 
+TEST(ConfigFile, TagsThatAToolAddsChangeNothing) {
+  EXPECT_EQ(flagsInFile("client-transport-security: &tls {key-file: k}\n"
+                        "peer-transport-security:\n  !!merge <<: *tls\n"
+                        "corrupt-check-time: !!int '5'\nmax-learners: !!float '2.0'"),
+            (FlagValues{{"key-file", "k"},
+                        {"peer-key-file", "k"},
+                        {"corrupt-check-time", "5ns"},
+                        {"max-learners", "2"}}));
+}
+
+TEST(ConfigFile, ProxyMayBeOffInEverySpellingOfYaml) {
+  const auto errorsOf = [](const std::string& value) {
+    const TemporaryConfig file("proxy: " + value);
+    const auto hasFlag = [](std::string_view name) { return name == "config-file"; };
+    return loadSettings({"--config-file", file.path}, {}, hasFlag).errors;
+  };
+  for (const char* off : {"off", "OFF", "false", "False", "'false'", "no", "n"}) {
+    EXPECT_THAT(errorsOf(off), IsEmpty()) << off;
+  }
+  for (const char* on : {"on", "true", "yes", "readonly"}) {
+    EXPECT_THAT(errorsOf(on), ElementsAre(HasSubstr("is not supported"))) << on;
+  }
+}
+
 TEST(ConfigFile, PartsWithoutEffectGetAWarning) {
   const std::pair<const char*, const char*> cases[] = {
       {"", "etcd.yml has no settings"},

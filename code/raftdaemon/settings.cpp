@@ -29,6 +29,8 @@ bool isSatisfied(const Setting& setting) {
   if (value.empty()) return setting.flag->type != FlagType::Boolean;
   if (setting.flag->type == FlagType::Boolean) {
     if (const auto isTrue = booleanIn(value)) value = *isTrue ? "true" : "false";
+  } else if (isListed(value, "Off|OFF|false|False|FALSE|no|No|NO|n|N")) {
+    value = "off";  // YAML 1.1 reads `off` as a boolean, so tools change its spelling
   }
   return isListed(value, setting.flag->satisfied);
 }

@@ -141,10 +141,13 @@ const YamlNode* YamlTree::Builder::readNode(int depth) {
 void YamlTree::Builder::readScalar(YamlNode& node) const {
   const auto& scalar = event_.data.scalar;
   node.text.assign(charsOf(scalar.value), scalar.length);
-  node.isPlain = scalar.style == YAML_PLAIN_SCALAR_STYLE && scalar.tag == nullptr;
-  const bool isNull = node.isPlain
-                          ? isListed(node.text, "|~|null|Null|NULL")
-                          : std::string_view(charsOf(scalar.tag)) == YAML_NULL_TAG;
+  const std::string_view tag = charsOf(scalar.tag);
+  // Tools that rewrite a file may add these tags, as in `!!merge <<: *defaults`.
+  const bool hasImpliedTag =
+      tag == YAML_INT_TAG || tag == YAML_FLOAT_TAG || tag == "tag:yaml.org,2002:merge";
+  node.isPlain = tag.empty() ? scalar.style == YAML_PLAIN_SCALAR_STYLE : hasImpliedTag;
+  const bool isNull =
+      node.isPlain ? isListed(node.text, "|~|null|Null|NULL") : tag == YAML_NULL_TAG;
   node.kind = isNull ? Kind::Null : Kind::Scalar;
 }
 

@@ -23,7 +23,7 @@ struct YamlNode {
   Kind kind = Kind::Null;
   std::size_t line = 0;   ///< The line on which the node starts, counted from 1.
   std::string text = {};  ///< The value of a scalar.
-  bool isPlain = false;   ///< Whether a scalar has neither quotes nor a tag.
+  bool isPlain = false;   ///< Whether a scalar may be a number or a merge key.
   std::vector<const YamlNode*> items = {};  ///< The items of a list.
 
   /// The entries of a mapping. Keys are in lower case, because etcd ignores their case.
