@@ -220,7 +220,10 @@ void Server::tick() {
 
 void Server::tickNode() {
 #if STAGE >= API
-  if (csp::Clock::now() >= diskDeadline_.load()) driver_->suspendFastReads();
+  const csp::TimePoint deadline = diskDeadline_.load();
+  if (csp::Clock::now() >= deadline) driver_->suspendFastReads();
+  const bool isSameStep = std::exchange(deadlineAtLastTick_, deadline) == deadline;
+  if (isSameStep && deadline != csp::TimePoint::max()) return;
 #endif
   node_->tick();
 }

@@ -299,7 +299,9 @@ class Server final : public rafthttp::Raft {
 #endif
 #if STAGE >= API
   // If the Ready thread is still busy at this time, the ticker suspends the fast reads.
+  // Each step has another deadline, so the ticker can also count a long step as one tick.
   csp::Atomic<csp::TimePoint> diskDeadline_ = csp::TimePoint::max();
+  csp::TimePoint deadlineAtLastTick_ = csp::TimePoint::max();  // only the ticker uses it
 #endif
 #if STAGE >= LEASE
   csp::Atomic<bool> isLearner_ = false;

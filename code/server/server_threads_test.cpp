@@ -120,6 +120,62 @@ TEST_F(ServerThreads, FastReadsEndWhileTheDiskHangsAndResumeAfterwards) {
   stop();
 }
 
+// If all members share a slow disk, the leader's heartbeats are late for the same reason.
+TEST_F(ServerThreads, ElectionTimerPausesDuringALongDiskStep) {
+  options_.electionTimeout = 100ms;
+  prepare({1, 2});
+  csp::Atomic<bool> hangs = false;
+  csp::Atomic<bool> isWaiting = false;
+  disk_.afterEachChange([&] {
+    while (hangs) {
+      isWaiting = true;
+      std::ignore = csp::after(1ms).recv();
+    }
+  });
+  start();
+  const auto lead = [&] { return server_->status().softState.lead; };
+  hangs = true;
+  const raftpb::Message heartbeat{
+      .type = MessageType::MsgHeartbeat, .from = 2, .term = 2};
+  receive(heartbeat);  // the new term must be saved
+  EXPECT_TRUE(eventually([&] { return isWaiting.load(); }));
+  receive(heartbeat);
+  EXPECT_TRUE(eventually([&] { return lead() == 2; }));
+  std::ignore = csp::after(5 * options_.electionTimeout).recv();
+  EXPECT_EQ(lead(), 2U);
+  hangs = false;
+  EXPECT_TRUE(eventually([&] { return lead() == raft::kNone; }));
+  stop();
+}
+
+// The disk is busy at almost every tick, but with another step each time. CheckQuorum
+// needs at most 20 ticks, so the limit on the writes leaves a wide margin.
+TEST_F(ServerThreads, PartitionedLeaderStepsDownUnderConstantWrites) {
+  constexpr int kMaxDiskChanges = 200;
+  options_.electionTimeout = 100ms;
+  prepare({1, 2});
+  csp::Atomic<int> changes = 0;
+  disk_.afterEachChange([&] {
+    ++changes;
+    std::ignore = csp::after(2 * options_.heartbeatInterval).recv();
+  });
+  start();
+  const auto leads = [&] { return server_->status().softState.lead == 1; };
+  EXPECT_TRUE(eventually([&] {
+    const raft::Term term = server_->status().hardState.term;
+    receive({.type = MessageType::MsgPreVoteResp, .from = 2, .term = term + 1});
+    receive({.type = MessageType::MsgVoteResp, .from = 2, .term = term});
+    return leads();
+  }));
+  changes = 0;
+  while (leads() && changes < kMaxDiskChanges) {
+    std::ignore = server_->propose(csp::withTimeout({}, 10ms).context, "tea");
+    std::ignore = csp::after(1ms).recv();
+  }
+  EXPECT_FALSE(leads());
+  stop();
+}
+
 TEST_F(ServerThreads, TransferHoldsBackProposalsButNoOtherMessages) {
   prepare({1, 2});
   start();
