@@ -30,8 +30,11 @@ def check(_: Context) -> Outcome:
     if not done.ok or re.search("WARNING|ERROR", done.output):
         return broken(done.output)
     valid, problems = links.check(SITE, folder)
+    omitted = () if pages.REVEAL.exists() else (f"{folder}/slides/",)
+    kept, lost = links.check_released(SITE, omitted=omitted, folder=folder)
+    problems += lost
     problems += [f"the site lacks {name}" for name in _missing(folder)]
-    return Outcome(valid, len(problems), "\n".join([done.output, *problems]))
+    return Outcome(valid + kept, len(problems), "\n".join([done.output, *problems]))
 
 
 def _missing(folder: str) -> list[str]:

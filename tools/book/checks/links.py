@@ -10,7 +10,9 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-RELEASED = Path(__file__).with_name("released_addresses.txt")
+from book.checks import released
+
+KEEP_ADDRESS = "docs/contributing/publishing.rst says how to keep it"
 ATTRIBUTES = {
     "a": ("href",),
     "link": ("href",),
@@ -76,15 +78,14 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
 
 
 def check_released(
-    site: Path, listing: Path = RELEASED, omitted: tuple[str, ...] = ()
+    site: Path, listing: Path = released.LISTING, omitted: tuple[str, ...] = (), *, folder: str = ""
 ) -> tuple[int, list[str]]:
-    """Like `check`, for the addresses of earlier releases, which other sites may link to. Addresses
-    that start with one of the `omitted` prefixes are not followed."""
-    lines = listing.read_text(encoding="utf-8").splitlines()
-    addresses = [line for line in lines if not line.startswith(("#", *omitted))]
+    """Like `check`, for the released addresses of the English site or of the edition in `folder`.
+    Addresses that start with one of the `omitted` prefixes are not followed."""
+    addresses = [one for one in released.addresses(listing, folder) if not one.startswith(omitted)]
     pages, front = cache(Page), site / "index.html"
     wrong = [
-        f"released address {address}: {problem}; for a moved file, add a row to moved.toml"
+        f"released address {address}: {problem}; {KEEP_ADDRESS}"
         for address in addresses
         if (problem := _follow(site, front, pages(front), address, pages))
     ]

@@ -1,5 +1,6 @@
 """The link checker."""
 
+from book.checks import released
 from book.checks.links import check, check_released
 
 
@@ -58,6 +59,34 @@ def test_nothing_outside_the_site_is_reached(tmp_path):
 def test_a_released_page_or_anchor_that_is_gone_is_reported(tmp_path):
     root = site(tmp_path, index="<p>", a__b='<h1 id="x"></h1>')
     listing = tmp_path / "addresses.txt"
-    listing.write_text("# A comment.\na/b.html\na/b.html#x\na/b.html#y\na/c.html\n")
+    listing.write_text("# A comment.\na/b.html\n  x y\na/c.html\n")
     good, wrong = check_released(root, listing)
     assert good == 2 and [line.split()[2] for line in wrong] == ["a/b.html#y:", "a/c.html:"]
+
+
+def test_a_translated_page_must_have_the_anchors_of_the_english_page(tmp_path):
+    root = site(tmp_path, index="<p>", a='<p id="x"><p id="y">', zh__a='<p id="x">')
+    listing = tmp_path / "addresses.txt"
+    listing.write_text("a.html\n  x\n  y\nzh/a.html\nzh/b.html\n")
+    assert check_released(root, listing) == (3, [])
+    good, wrong = check_released(root, listing, folder="zh")
+    assert good == 2 and [line.split()[2] for line in wrong] == ["zh/a.html#y:", "zh/b.html:"]
+
+
+def test_a_release_adds_its_named_anchors_and_removes_nothing(tmp_path):
+    page = """<nav id="theme"></nav><article><section id="title"><span id="label"></span><h1>T</h1>
+        <div class="b-invariant" id="inv-log-1"></div><details id="fold"></details>
+        <div id="exercise-one"></div><dl><dt id="term-log"></dt></dl>
+        <figure id="x-1"><section id="x-1-code"></section></figure>
+        <section id="id2"><h2>T</h2></section></section></article>"""
+    lecture = "docs__teaching__raft-in-80-minutes"
+    root = site(tmp_path / "site", index=page, zh__index=page, **{lecture: page})
+    listing = tmp_path / "addresses.txt"
+    listing.write_text("gone.html\nindex.html\n  former\n")
+    released.add(root, listing)
+    assert released.read(listing) == {
+        "docs/teaching/raft-in-80-minutes.html": set(),
+        "gone.html": set(),
+        "index.html": {"former", "title", "label", "inv-log-1", "fold", "exercise-one", "term-log"},
+        "zh/index.html": set(),
+    }
