@@ -11,13 +11,12 @@ import shutil
 import subprocess
 import time
 import urllib.error
-import urllib.request
 from collections.abc import Callable
 from pathlib import Path
 
 from book.checks import copies
 from book.checks.outcome import Context, Outcome, counted
-from book.common import polling, process
+from book.common import local_http, polling, process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.serving.browsers import environment
@@ -79,7 +78,7 @@ class _Session:
     def page(self, name: str) -> str:
         """Returns the HTML of a page, or an empty string if the server does not have it."""
         try:
-            with urllib.request.urlopen(f"{self.address}/{name}.html", timeout=60) as response:
+            with local_http.urlopen(f"{self.address}/{name}.html", timeout=60) as response:
                 return str(response.read().decode())
         except urllib.error.HTTPError:
             return ""

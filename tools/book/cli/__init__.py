@@ -11,7 +11,7 @@ import typer
 
 from book.cli import book, exercises, kubernetes, mutants, node, own, project, raftcheck, teachers
 from book.cli.app import app
-from book.common import process, terminal
+from book.common import local_http, process, terminal
 from book.common.refusal import Refusal
 from weave.errors import WeaveError, WeaveErrors
 
@@ -37,6 +37,7 @@ def main() -> None:
         terminal.speak(stream)
     process.heed_signals()
     process.drop_git_repository(os.environ)  # also for children that process.run does not start
+    local_http.bypass_proxy(os.environ)
     try:
         Path.cwd()
     except FileNotFoundError:

@@ -15,7 +15,7 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
-from book.common import process, sources
+from book.common import local_http, process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.lab.cluster import members, older
@@ -191,11 +191,10 @@ def _member(machine: LocalMachine, program: Path) -> Iterator[str]:
 
 def _request(address: str, method: str, body: bytes | None = None) -> bytes:
     """Sends a request, and retries while the member starts and elects itself."""
-    opener = urllib.request.build_opener(urllib.request.ProxyHandler({}))
     until = time.monotonic() + TIMEOUT
     while True:
         try:
-            with opener.open(
+            with local_http.urlopen(
                 urllib.request.Request(address, body, method=method), timeout=30
             ) as got:
                 return bytes(got.read())

@@ -4,12 +4,12 @@ tests/lab/cluster/test_comparisons.py."""
 from __future__ import annotations
 
 import re
-import urllib.request
 from collections import Counter
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from book.common import local_http
 from book.lab.cluster import members, mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed
 from book.lab.cluster.members import Address, Member
@@ -34,7 +34,7 @@ def of(raftetcd: Path, addresses: Sequence[Address], folder: Path, *flags: str) 
 def metrics_of(member: Member) -> str:
     """Returns the body of GET /metrics, or an empty string if the member does not respond."""
     with suppress(*NETWORK_ERRORS):
-        with urllib.request.urlopen(f"{member.client}/metrics", timeout=1) as response:
+        with local_http.urlopen(f"{member.client}/metrics", timeout=1) as response:
             return str(response.read().decode())
     return ""
 

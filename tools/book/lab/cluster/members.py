@@ -19,7 +19,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Any
 
-from book.common import polling, process
+from book.common import local_http, polling, process
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.cpp import cmake, programs
@@ -116,7 +116,7 @@ class Member:
         data = None if body is None else body.encode()
         request = urllib.request.Request(self.client + path, data, method=method)
         with suppress(urllib.error.URLError, TimeoutError, ValueError, ConnectionError):
-            with urllib.request.urlopen(request, timeout=1) as response:
+            with local_http.urlopen(request, timeout=1) as response:
                 return json.loads(response.read())
         return None
 
@@ -223,7 +223,7 @@ def request(member: Member, method: str, path: str, body: bytes | None = None) -
     while True:
         try:
             attempt = urllib.request.Request(member.client + path, body, method=method)
-            with urllib.request.urlopen(attempt, timeout=10) as response:
+            with local_http.urlopen(attempt, timeout=10) as response:
                 return str(response.read().decode())
         except OSError as error:
             if time.monotonic() > end:

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 
-from book.common import process
+from book.common import local_http, process
 from book.common.refusal import Refusal
 from book.lab.cluster.members import Address
 
@@ -35,6 +35,7 @@ class Network:
         net = f"{NET}.{suffix % 256}"
         self.namespaces = [f"{self.bridge}n{number}" for number in range(1, count + 1)]
         self.hosts = [f"{net}.{number}" for number in range(1, count + 1)]
+        local_http.bypass_proxy(os.environ, self.hosts)  # Go exempts only loopback addresses
         try:
             _ip("link", "add", self.bridge, "type", "bridge")
             _ip("addr", "add", f"{net}.254/24", "dev", self.bridge)

@@ -8,8 +8,8 @@ from base64 import b64decode
 from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
-from urllib.request import urlopen
 
+from book.common import local_http
 from book.lab.cluster.members import Member
 
 ROWS = 8
@@ -55,7 +55,10 @@ def _watchers(members: Sequence[Member]) -> list[dict[str, Any]]:
     """Returns each responding member's number of watchers, number of slow watchers and revision."""
     found = []
     for member in members:
-        with suppress(OSError), urlopen(f"{member.client}/metrics", timeout=1) as metrics:
+        with (
+            suppress(OSError),
+            local_http.urlopen(f"{member.client}/metrics", timeout=1) as metrics,
+        ):
             gauges = dict(GAUGE.findall(metrics.read().decode()))
             found.append({"name": member.name} | {n: int(gauges[g]) for n, g in GAUGES.items()})
     return found

@@ -4,6 +4,7 @@ buttons to kill and restart members."""
 from __future__ import annotations
 
 import json
+import os
 import shutil
 import signal
 import threading
@@ -13,7 +14,7 @@ from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
-from book.common import ports, terminal
+from book.common import local_http, ports, terminal
 from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members, mixed
@@ -107,11 +108,12 @@ def _install_hint(command: str, package: str) -> list[str]:
 
 def _with_curl(cluster: list[members.Member]) -> list[str]:
     one, other = cluster[0].client, cluster[-1].client
+    curl = "curl --noproxy 127.0.0.1" if local_http.has_proxy(os.environ) else "curl"
     return [
         *_install_hint("curl", "curl"),
-        f"curl -X PUT -d blue {one}/kv/color",
-        f"curl {other}/kv/color",
-        f"curl {one}/status",
+        f"{curl} -X PUT -d blue {one}/kv/color",
+        f"{curl} {other}/kv/color",
+        f"{curl} {one}/status",
     ]
 
 

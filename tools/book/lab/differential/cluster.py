@@ -8,7 +8,6 @@ import socket
 import tempfile
 import threading
 import time
-import urllib.request
 from collections.abc import Callable, Iterator
 from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass
@@ -16,6 +15,7 @@ from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
+from book.common import local_http
 from book.lab.cluster import members, mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS
 from book.lab.cluster.members import Member
@@ -401,7 +401,7 @@ class Cluster:
 
 def _get(url: str) -> str:
     """Returns an empty string after an error."""
-    with suppress(*NETWORK_ERRORS), urllib.request.urlopen(url, timeout=TIMEOUT) as response:
+    with suppress(*NETWORK_ERRORS), local_http.urlopen(url, timeout=TIMEOUT) as response:
         return str(response.read().decode())
     return ""
 
