@@ -20,6 +20,7 @@ from book.lab.cluster import (
     etcd_updates,
     etcds,
     hashkv,
+    localhost,
     members,
     mixed_witness,
     older,
@@ -97,9 +98,9 @@ def update_check(_: Context) -> Outcome:
 
 def release_update_check(_: Context) -> Outcome:
     """Today's raftkv and raftetcd take over the clusters and directories of earlier releases."""
-    problems = []
+    outcome, problems = Outcome(), []
     programs = {"raftkv": KvConnection, "raftetcd": etcds.EtcdConnection}
-    runs = list(product((older.SECOND, older.THIRD, older.FOURTH, older.FIFTH), programs.items()))
+    runs = list(product(older.SINCE_SECOND, programs.items()))
     for commit, (name, opener) in runs:
         old = older.unoptimised_program(commit, name)
         if not old:
@@ -108,8 +109,14 @@ def release_update_check(_: Context) -> Outcome:
         found = release_update.verify_release(old, new, opener, commit != older.SECOND)
         if commit == older.FOURTH:
             found += release_update.verify_fourth_release(old, new, opener)
+        if commit == older.SIXTH and localhost.is_available():
+            found += release_update.verify_localhost(old, new, opener)
+        elif commit == older.SIXTH:
+            outcome.skip_test(f"{name} at localhost: needs the address ::1 and `unshare -rm`")
         problems += [f"{commit[:8]}: {problem}" for problem in found]
-    return Outcome(0 if problems else len(runs), len(problems), "\n".join(problems))
+    outcome.passed, outcome.failed = 0 if problems else len(runs), len(problems)
+    outcome.log += "\n".join(problems)
+    return outcome
 
 
 def witness_check(_: Context) -> Outcome:

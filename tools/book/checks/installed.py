@@ -20,8 +20,6 @@ from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
 BUILD_DIR = BUILD / "test" / "shipped"  # the three checks share one optimised build
-# The releases that installed headers.
-RELEASES = (older.SECOND, older.THIRD, older.FOURTH, older.FIFTH)
 
 
 def check(_: Context) -> Outcome:
@@ -66,7 +64,7 @@ def shipped(_: Context) -> Outcome:
 def released_api(context: Context) -> Outcome:
     """Builds against the package, and with --only also through add_subdirectory."""
     headers = []
-    for commit in RELEASES:
+    for commit in older.SINCE_SECOND:
         if not (code := released.installed_headers(commit)):
             return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
         headers.append((commit, code))

@@ -16,6 +16,9 @@ SECOND = "a0ba98ca1623dae51739f6ae6897fee302007338"  # the first release with ra
 THIRD = "c7098299bf95fc8ee8f6be661d74e7b6ada20657"  # the first release with users
 FOURTH = "25c5b3bd562003753681d1e69ca2098e5852f091"  # the last release with version 1.0.0
 FIFTH = "c5a26887acdb31e339128b10fa64cb55ad20017d"  # version 1.1.0
+SIXTH = "9c6e9bca0db7e2957cf8f925ea5c0e43676384f0"  # version 1.2.0
+# The releases that have raftetcd and install headers.
+SINCE_SECOND = (SECOND, THIRD, FOURTH, FIFTH, SIXTH)
 
 
 def program(commit: str = FIRST) -> Path | None:

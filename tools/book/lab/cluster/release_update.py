@@ -9,16 +9,15 @@ import signal
 import tempfile
 import threading
 import time
-import urllib.request
 from base64 import b64decode
 from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
-from book.common import process
+from book.common import local_http, process
 from book.common.refusal import Refusal
-from book.lab.cluster import members
+from book.lab.cluster import localhost, members
 from book.lab.cluster.clients import KvConnection, Opener, Reply
 from book.lab.cluster.etcds import EtcdConnection
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
@@ -77,6 +76,11 @@ def verify_fourth_release(old: Path, new: Path, opener: Opener) -> list[str]:
     cluster_class = _ClusterWithUsers if opener is EtcdConnection else _Cluster
     create = partial(cluster_class, old, new, opener)
     return _run(create, _Cluster.send_snapshots, _Cluster.replace_guard)
+
+
+def verify_localhost(old: Path, new: Path, opener: Opener) -> list[str]:
+    """Updates a release that binds localhost at ::1, where the current program binds 127.0.0.1."""
+    return _run(partial(_LocalhostCluster, old, new, opener), _Cluster.roll_back)
 
 
 def _run(create: Callable[[Path], _Cluster], *scenarios: Callable[[_Cluster], None]) -> list[str]:
@@ -256,9 +260,7 @@ class _Cluster:
                     self._verify(member)
 
     def _save_backup(self, member: Member, file: Path) -> None:
-        with urllib.request.urlopen(
-            member.client + "/snapshot", timeout=TIMEOUT_SECONDS
-        ) as response:
+        with local_http.urlopen(member.client + "/snapshot", timeout=TIMEOUT_SECONDS) as response:
             file.write_bytes(response.read())
 
     def _replace(self, steps: list[tuple[Member, Path]]) -> None:
@@ -305,6 +307,27 @@ class _Cluster:
         raise Refusal(f"no response for {key}; {members.exit_message(member)}")
 
 
+class _LocalhostCluster(_Cluster):
+    """The members dial each other at localhost, which is both ::1 and 127.0.0.1. The client URLs
+    list 127.0.0.1 as well, as the old program needed for etcdctl's default endpoint."""
+
+    def __init__(self, old: Path, new: Path, opener: Opener, folder: Path) -> None:
+        old = localhost.with_both_addresses(old, folder / "old")
+        new = localhost.with_both_addresses(new, folder / "new")
+        super().__init__(old, new, opener, folder)
+        addresses = [members.Address(port, "localhost") for port in members.free_ports(3)]
+        self.members = members.of(old, addresses, folder, *FLAGS)
+        for member in self.members:
+            named, member.client = member.client, member.client.replace("localhost", "127.0.0.1")
+            member.command[member.command.index(named)] = f"{named},{member.client}"
+
+    def _verify(self, member: Member) -> None:
+        super()._verify(member)
+        expected = ["::1" if member.command[0] == self.old else "127.0.0.1"]
+        if (found := localhost.listeners(member.peer)) != expected:
+            raise Refusal(f"{member.name} listens for peers at {found} instead of {expected}")
+
+
 class _FirstReleaseCluster(_Cluster):
     """Switches to the new data format after the last update, and then rejects the old program."""
 
@@ -339,7 +362,7 @@ class _FirstReleaseCluster(_Cluster):
         [learner] = members.of(self.old, members.free_addresses(1), self.folder / "learner")
         self.members.append(learner)
         body = json.dumps({"name": "late", "peerURLs": [learner.peer], "isLearner": True}).encode()
-        urllib.request.urlopen(f"{one.client}/members", body, timeout=10).close()
+        local_http.urlopen(f"{one.client}/members", body, timeout=10).close()
         learner.command[learner.command.index("--initial-cluster") + 1 :] = [
             f"{learner.name}={learner.peer},one={one.peer}",
             *("--initial-cluster-state", "existing"),
@@ -366,7 +389,7 @@ def _require_rejection(command: list[str | Path], message: str) -> None:
 
 def _version(member: Member) -> str:
     with suppress(OSError, ValueError):
-        with urllib.request.urlopen(f"{member.peer}/version", timeout=5) as response:
+        with local_http.urlopen(f"{member.peer}/version", timeout=5) as response:
             return str(json.loads(response.read())["etcdserver"])
     return ""
 
