@@ -75,11 +75,10 @@ def _check_source(entry: Entry) -> str:
     cached = ["ccache"] if shutil.which("ccache") else []
     command = [*cached, *shlex.split(entry["command"])]
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-        command += ["-MD", "-MF", f"{scratch}/source.d"]  # ccache reads this file
-        if cached and _object_file(entry).exists():
-            # Ninja does not repeat the warnings of an earlier build, but ccache does.
-            command[command.index("-o") + 1] = f"{scratch}/source.o"
-        else:
+        # With Ninja's options in Ninja's order, ccache repeats the warnings of an earlier build.
+        at, output = command.index("-o"), f"{scratch}/source.o"
+        command[at : at + 2] = ["-MD", "-MT", output, "-MF", f"{output}.d", "-o", output]
+        if not (cached and _object_file(entry).exists()):
             command.append("-fsyntax-only")
         done = process.run(
             command, cwd=Path(entry["directory"]), env=cmake.cache_env(), timeout=600

@@ -8,7 +8,7 @@ from pathlib import Path
 import pytest
 
 from book.checks import code, registry
-from book.checks.outcome import Context, Depth
+from book.checks.outcome import Context, Depth, Outcome
 from book.common.paths import ROOT
 from book.cpp import cmake, headers
 from weave import story
@@ -52,6 +52,17 @@ def test_a_warning_of_either_clang_fails_only_the_check_warnings(
     for _ in range(2):
         outcome = code.warnings((LAST,), Context())
         assert (outcome.ok, "warning: planted" not in outcome.log) == (passes, passes)
+
+
+def test_the_warnings_of_a_build_come_from_the_cache(
+    source: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    source.write_text(WARNING.format(16))
+    assert code.last_build(Context()).ok
+    monkeypatch.setenv("CCACHE_STATSLOG", str(tmp_path / "lookups"))
+    monkeypatch.setattr(code, "_last_stage_parsed_by", lambda _: Outcome())
+    assert not code.warnings((LAST,), Context()).ok
+    assert "direct_cache_hit" in (tmp_path / "lookups").read_text()
 
 
 def test_a_strict_build_keeps_failing_on_a_cached_warning(source: Path) -> None:
