@@ -361,7 +361,7 @@ CLANG = _need(
     "tests and grading take longer, and the sanitizers use g++",
     command="clang++-16|clang++-19",
     why="Version 19 serves instead if it is already installed, or if the system lacks version 16, "
-    "as Debian 13 does. Only the check `warnings` needs both.",
+    "as Debian 13 does. Only the search for warnings in CI needs both.",
 )
 EVERY_CLANG = tuple(
     _need(
