@@ -50,6 +50,9 @@ def built(source: Path, program: Path, module: str, versions: str = "", package:
         return program
     if found := re.search(r"go\.mod requires go >= (\S+)", done.output):
         raise Absent(f"{module} needs Go {found[1]}")
+    # These are the errors of Debian 12's Go 1.19, which the grading of projects installs.
+    if re.search(r"invalid go version|is not in GOROOT|module requires Go", done.output):
+        raise Absent(f"{module} needs a newer Go")
     if re.search(
         r"dial tcp|no such host|i/o timeout|connection refused|Bad Gateway|"
         r"module lookup disabled|TLS handshake|certificate",
