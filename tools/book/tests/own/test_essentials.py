@@ -61,6 +61,15 @@ def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
     assert not [path for _, path, _, _ in stubs if "rafttest" in path]
 
 
+def test_each_stage_assigns_the_recorded_functions(stubs):
+    """Teachers grade these functions, so folding or renaming in a chapter must not change them."""
+    assigned = {f"{stage.name} {stub.name}" for stage, _, stub, _ in stubs}
+    recorded = Path(__file__).with_name("essentials.txt").read_text("utf-8").splitlines()
+    assert assigned == {
+        f"{stage} {name}" for stage, *names in map(str.split, recorded) for name in names
+    }
+
+
 def test_the_reader_writes_each_chapters_subject_and_not_its_containers(stubs):
     names = {stub.name for _, _, stub, _ in stubs}
     assert {"node::Node::stepWithWaitOption", "node::Node::run", "csp::Core::trySend"} <= names
