@@ -84,8 +84,15 @@ def discouraged_words(file: str, prose: str) -> Iterator[WeaveError]:
         yield WeaveError(file, line, problem, f"write: {better}")
 
 
+def _lines_of(page: rst.Page, name: str) -> set[int]:
+    """Returns the lines that belong to a directive with this name."""
+    return {n for d in page.directives if d.name == name for n in range(d.line, d.end_line + 1)}
+
+
 def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
     """A chapter declares its key terms, and its text uses each of them."""
+    hidden = _lines_of(page, "on-slide")
+    text = "\n".join(line for at, line in enumerate(text.split("\n"), 1) if at not in hidden)
     body = " ".join(EXCERPT.sub("", TERMS_OPTION.sub("", text)).split())
     body = re.sub(r"[`*]", "", body)
     for opening in (d for d in page.directives if d.name == "chapter"):
@@ -102,12 +109,12 @@ def missing_terms(page: rst.Page, text: str) -> Iterator[WeaveError]:
 
 def unnamed_excerpts(history: History, chapter: Chapter, page: rst.Page) -> Iterator[WeaveError]:
     """The prose names every type and every longer function that an unfolded excerpt selects."""
-    code = [literal.text for literal in page.literals]
-    code += [role.text for role in page.roles if role.name == "sym"]
+    hidden, folds = _lines_of(page, "on-slide"), _lines_of(page, "fold")
+    code = [literal.text for literal in page.literals if literal.line not in hidden]
+    code += [role.text for role in page.roles if role.name == "sym" and role.line not in hidden]
     named = set(re.findall(r"\w+", " ".join(code)))
-    folds = [range(d.line, d.end_line + 1) for d in page.directives if d.name == "fold"]
     for directive in page.directives:
-        folded = "fold" in directive.options or any(directive.line in fold for fold in folds)
+        folded = "fold" in directive.options or directive.line in folds
         if directive.name not in ("newborn", "grow") or folded:
             continue
         excerpt = coverage.excerpt_of(history, directive, chapter)

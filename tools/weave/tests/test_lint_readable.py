@@ -57,6 +57,12 @@ def test_each_rule_fails(tree, old, new, problem):
     assert problem in error
 
 
+def test_a_slides_caption_does_not_explain_anything(tree):
+    page = PAGE.replace("without overflow", "always").replace("\n   :fold: Declarations", "")
+    [term, name] = found(tree, f"{page}\n.. on-slide::\n\n   * A ``Counter`` has no overflow.\n")
+    assert "key term “overflow”" in term and "never names Counter" in name
+
+
 def test_only_a_trivial_function_may_go_unnamed(tree, monkeypatch):
     page = PAGE.replace("``make`` creates", "We make")
     assert found(tree, page) == []
