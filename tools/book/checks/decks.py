@@ -5,7 +5,6 @@ Sizes need a browser, so tools/site/pages_test/slides.mjs measures them.
 
 from __future__ import annotations
 
-import re
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
@@ -82,7 +81,7 @@ def crowded_slides(deck: str) -> Iterator[str]:
 def problems(chapter: str, deck: str) -> Iterator[str]:
     """Compares a chapter's page with its deck, both as HTML."""
     trees = _parsed(chapter), _parsed(deck)
-    for rule in (_outline, _scenes, _code, _order):
+    for rule in (_outline, _scenes, _bugs, _order):
         yield from rule(*trees)
 
 
@@ -132,16 +131,7 @@ def _lines_shown(slide: Any, end: int) -> int:
     return len(set(slide.xpath(".//@data-seq")))
 
 
-def _code(page: Any, deck: Any) -> Iterator[str]:
-    for slide in _of_kind(deck, "code"):
-        title, code = _text(slide, "h2"), _text(slide, "div//pre")
-        for excerpt in (page.get_element_by_id(name) for name in slide.xpath("div/figure/@id")):
-            block = [excerpt, *excerpt.xpath("ancestor::div[ancestor::section]")][:2][-1]
-            for offer in block.xpath("preceding-sibling::*[1][contains(@class, 'try-first')]"):
-                exercise = offer.xpath("substring-after(.//@href, '#exercise-')")
-                is_defined = re.search(rf"\b{_text(offer, 'code')}\([^;()]*\)( const)? {{", code)
-                if is_defined and exercise not in _text(slide, "div//figcaption"):
-                    yield f"“{title}” shows the answer to {exercise}, but does not say so"
+def _bugs(page: Any, deck: Any) -> Iterator[str]:
     for slide in _of_kind(deck, "break"):
         if not slide.xpath(f"{LEAD} | .//*[contains(@class, 'x-ctx')]"):
             yield f"“{_text(slide, 'h2')}” does not show the function around the line, or a caption"

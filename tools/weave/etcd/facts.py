@@ -55,7 +55,7 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
     for directive in page.directives:
         if directive.name == "etcd-source":
             try:
-                shown = listing.parse(directive.argument)
+                shown = listing.parse(directive.argument, directive.options.get("without", ""))
             except WeaveError as error:
                 raise error.at(file, directive.line) from None
             target = str(shown.link)

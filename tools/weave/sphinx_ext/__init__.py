@@ -12,7 +12,6 @@ rules                        what a node does with each message
 
 from __future__ import annotations
 
-from itertools import chain
 from pathlib import Path
 from typing import Any
 
@@ -71,8 +70,7 @@ class ExcerptDirective(base.WeaveDirective):
             whole = not excerpt.scopes or "frame" in excerpt.scopes
             name = excerpt.file if whole else render.scope(excerpt)
             return [self.yours(task, name) for task in tasks]
-        before = self.env.events.emit("weave-before-excerpt", self, excerpt)
-        return [*chain(*before), self.figure(excerpt), *map(self.yours, tasks)]
+        return [self.figure(excerpt), *map(self.yours, tasks)]
 
     def figure(self, excerpt: excerpts.Excerpt) -> nodes.Node:
         taken = self.env.temp_data.setdefault("weave_idents", set())
@@ -107,7 +105,6 @@ def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_root", None, "env")
     app.add_config_value("weave_withheld", None, "env")  # a handout's tasks, possibly []
     app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
-    app.add_event("weave-before-excerpt")  # a listener returns the nodes to put there
     for verb in excerpts.VERBS:
         app.add_directive(verb, ExcerptDirective)
     app.add_directive("etcd-walk", etcd_walk.WalkDirective)

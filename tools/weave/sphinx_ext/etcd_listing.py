@@ -7,13 +7,16 @@ no page has to be read again when the download finishes.
 from __future__ import annotations
 
 from html import escape
+from typing import ClassVar
 
 from docutils import nodes
+from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.osutil import relative_uri
 
 from weave.errors import WeaveError
 from weave.etcd import files, links, listing
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 
@@ -21,22 +24,31 @@ class ListingDirective(base.WeaveDirective):
     required_arguments = 1
     final_argument_whitespace = True
     has_content = True
+    option_spec: ClassVar = {"without": directives.unchanged_required}
 
     def make(self) -> list[nodes.Node]:
-        box = nodes.container(classes=["b-etcd"], listing=listing.parse(self.arguments[0]))
+        shown = listing.parse(self.arguments[0], self.options.get("without", ""))
+        box = nodes.container(classes=["b-etcd"], listing=shown)
         self.set_source_info(box)
         return [self.nested(box)]
+
+
+def _row(number: int, html: str, is_gap: bool) -> str:
+    if is_gap:
+        indent = html[: len(html) - len(html.lstrip())]
+        return f'<span class="x-line x-gap">{indent}⋯\n</span>'
+    return f'<span class="x-line x-ctx" data-n="{number}">{html}\n</span>'
 
 
 def figure(shown: listing.Listing, file: files.File, licence_uri: str) -> str:
     """Returns the HTML of a listing, in the markup of our own excerpts."""
     link = shown.link
-    lines = "".join(
-        f'<span class="x-line x-ctx" data-n="{number}">{html}\n</span>'
-        for number, html in enumerate(file.excerpt(link), link.first)
-    )
+    html = dict(enumerate(file.excerpt(link), link.first))
+    rows = list(shown.rows(file.text.split("\n")))
+    lines = "".join(_row(number, html[number], is_gap) for number, is_gap in rows)
     parts = [f'<span class="x-file"><a href="{link.url}">{link.path}</a></span>']
     parts += [f'<code class="x-scope">{escape(shown.function)}</code>'] if shown.function else []
+    parts += [_("abridged")] if rows != [(number, False) for number in html] else []
     parts += [escape(file.credit), f'<a href="{licence_uri}">{files.LICENCE}</a>']
     where = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
     return (

@@ -345,6 +345,8 @@ class RunDirective(base.WeaveDirective):
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
         block["linenos"] = False
         box = nodes.container("", block, classes=["b-run"])
+        if self.options.get("in") == "repo":
+            box += nodes.paragraph("", _("Run this in the repository's root."), classes=["b-where"])
         if self.content and not output:
             box += nodes.paragraph("", _("Expected result: all tests pass."), classes=["b-where"])
         return [box]

@@ -9,7 +9,6 @@ CHAPTER = """<article><figure id="vote"><p class="scene-question">Who wins?</p>
 <div class="b-walk"><ul><li><p><a>raft.hup</a> campaigns</p></li></ul></div>
 <section><h3>Step 1: Vote<a>§</a></h3><p>Nodes vote.</p><p>Figure 7 has logs.</p>
 <div class="picture-view"><svg aria-label="logs"></svg></div><p>Time passes:</p>
-<p class="try-first"><a href="#exercise-clock">Try</a> <code>tick</code></p>
 <figure id="tick"></figure><div class="picture-view"><svg aria-label="timer"></svg></div></section>
 <section id="what-it-does-not-guarantee"></section><details class="question"></details></article>"""
 DECK = """<div>
@@ -43,7 +42,6 @@ def test_a_complete_deck_passes():
         ("Step 1: Vote", "Prove it", "no slide for “Step 1: Vote”"),
         ("s-limits", "s-card", "lacks the limits"),
         ("s-check", "s-card", "lacks a question of the self-check"),
-        ("clock", "", "shows the answer to clock"),
         ('"logs"', '"timer"', "order of code and pictures"),
         ('<g data-seq="1"></g>', "", "and then whole"),
         ('data-at="1"', "", "up to its question"),

@@ -37,7 +37,6 @@ from bookext import (
     speedups,
     teaching,
     text_only,
-    try_first,
 )
 
 MODULES = (
@@ -77,7 +76,6 @@ MODULES = (
     teaching,
     text_only,
     entry_pages,  # after text_only, whose builder it replaces
-    try_first,
 )
 
 

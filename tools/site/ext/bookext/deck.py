@@ -260,7 +260,7 @@ def _scene(figure: nodes.Element) -> list[Slide]:
     focus: list[int] = []
     if cue := figure.get("cue"):
         said, outcome = list(sentences(cue[1])), cue[0].astext() or outcome
-        focus = _focus(cue)
+        focus = _focus(cue, deck_scene.length_of(figure))
     for first in said[:1] if answer else []:
         first.insert(0, nodes.inline("", _("The answer"), classes=["s-label"]))
     rest = focus[1] if focus and deck_scene.plays(figure) else None
@@ -274,12 +274,15 @@ def _scene(figure: nodes.Element) -> list[Slide]:
     return found
 
 
-def _focus(cue: nodes.Element) -> list[int]:
+def _focus(cue: nodes.Element, length: int) -> list[int]:
     """Returns the first and the last line of a scene that its cue selects, or nothing."""
     found = re.fullmatch(r"(?:([1-9]\d*)-)?([1-9]\d*)", "\n".join(cue["show"]))
     focus = [int(found[1] or 1), int(found[2])] if found else []
     if cue["omit"] or cue["mark"] or cue["show"] and not (focus and focus[0] <= focus[1]):
         logger.warning("on-slide: a scene takes only :show: 16 or :show: 6-16", location=cue)
+        return []
+    if focus and focus[1] > length:
+        logger.warning("on-slide: the scene has only %d lines", length, location=cue)
         return []
     return focus
 

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from html import unescape
 from itertools import pairwise
 
+from weave.etcd.listing import numbers_in
 from weave.pages.words import _
 
 LINE = re.compile(r'<(?:span|ins|del) class="x-line')
 COMMENT = re.compile(r' *<span class="c1[^"]*">[^<\n]*</span>')
 PREAMBLE = re.compile(r"#include|#pragma|using namespace|namespace\b|\}  // namespace")
-NUMBERS = re.compile(r"(\d+)(?:-(\d+))?")
 THROUGH = " ... "
 GAP = "⋯"
 
@@ -56,7 +56,7 @@ def split(excerpt: str) -> tuple[str, list[Row], str]:
     rows = [row for row in rows if row.code and not PREAMBLE.match(row.text)]
     rows = [row for row in rows if is_bug or not row.html.startswith("<del")]
     for row, after in reversed(list(pairwise(rows))):
-        if row.is_gap:  # the page's own gaps are not indented
+        if row.is_gap and not row.indent:  # the gaps of our own excerpts are not indented
             row.indent = after.indent + 2 * after.closes
     return html[: bounds[0]], rows, html[bounds[-1] :]
 
@@ -78,7 +78,8 @@ def cut(
     if kept != code:
         # The caption may name definitions that are no longer shown.
         head = re.sub(r'<code class="x-scope">[^<]*,[^<]*</code>', "", head)
-        head = head.replace("</figcaption>", f"<span>{_('abridged')}</span></figcaption>")
+        if _("abridged") not in head:
+            head = head.replace("</figcaption>", f"<span>{_('abridged')}</span></figcaption>")
     return head + "".join(_joined(rows, sorted(kept))) + tail
 
 
@@ -90,8 +91,7 @@ def _matches(rows: list[Row], text: str) -> list[int]:
 
 def _lines(rows: list[Row], choice: str) -> list[int]:
     """Returns the lines that `TEXT`, `TEXT ... TEXT` or, in etcd's code, `12-15` names."""
-    if numbers := NUMBERS.fullmatch(choice.strip()):
-        wanted = range(int(numbers[1]), int(numbers[2] or numbers[1]) + 1)
+    if wanted := numbers_in(choice):
         return [at for at, row in enumerate(rows) if row.number in wanted]
     first, is_range, last = choice.partition(THROUGH)
     starts = _matches(rows, first)
@@ -104,7 +104,7 @@ def _lines(rows: list[Row], choice: str) -> list[int]:
 def _statements(rows: list[Row], choice: str) -> range:
     """Returns the lines of `choice`, with the rest of the statements that start on them."""
     found = _lines(rows, choice)
-    is_one = THROUGH not in choice and not NUMBERS.fullmatch(choice.strip())
+    is_one = THROUGH not in choice and not numbers_in(choice)
     if not found or is_one and len(found) > 1:
         raise BadSelection(f"“{choice}” must match one line of the excerpt, not {len(found)}")
     has_template = found[0] > 0 and rows[found[0] - 1].code.startswith("template")

@@ -11,11 +11,15 @@ from typing import Any, ClassVar
 from docutils import nodes
 from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
+from sphinx.util import logging
 
 from bookext.directives import Boxed
 from bookext.nodes import make
+from weave.etcd.listing import Listing, numbers_in
 
 OPTIONS = ("show", "omit", "mark")
+
+logger = logging.getLogger(__name__)
 
 
 class on_slide(nodes.General, nodes.Element):
@@ -43,10 +47,20 @@ class OnSlide(Boxed):
 def attach_cues(app: Sphinx | None, doctree: nodes.Element, page: str) -> None:
     """Moves each cue out of the page, into the attribute `cue` of the block that it captions."""
     for cue in [n for n in doctree.findall(on_slide) if isinstance(n[1], nodes.paragraph)]:
-        following = cue.parent.children[cue.parent.index(cue) + 1 :]
-        # An excerpt may start with paragraphs that offer its exercises.
-        next((n for n in following if n.get("tag") != "p"), cue.parent)["cue"] = cue
+        block = next(iter(cue.parent.children[cue.parent.index(cue) + 1 :]), cue.parent)
+        block["cue"] = cue
+        if "listing" in block:
+            _check_lines(cue, block["listing"])
         cue.parent.remove(cue)
+
+
+def _check_lines(cue: on_slide, shown: Listing) -> None:
+    """Reports lines that etcd's listing lacks. A build without etcd's source can do that too."""
+    for choice in (line for name in OPTIONS for line in cue[name]):
+        named = numbers_in(choice)
+        if not named or not {min(named), max(named)} <= shown.numbers:
+            problem = "on-slide: “%s” must be the numbers of lines that %s shows"
+            logger.warning(problem, choice, shown.link.location, location=cue)
 
 
 def _omit(translator: Any, node: nodes.Node) -> None:

@@ -55,6 +55,11 @@ def pause_of(figure: nodes.Element) -> int | None:
     return int(found[1]) if found else None
 
 
+def length_of(figure: nodes.Element) -> int:
+    """Returns the number of a scene's last line."""
+    return max(map(int, re.findall(r' data-seq="(\d+)"', figure.astext())), default=0)
+
+
 def plays(figure: nodes.Element) -> bool:
     """Whether a scene is shown as a cluster. Only a chart shows threads, or a whole run at once."""
     return bool(CLUSTER.search(figure.astext())) and not figure["asks_about_all"]

@@ -116,6 +116,16 @@ def _is_only_on_slide(node: nodes.Node) -> bool:
     return any("on-slide" in parent["classes"] for parent in _ancestors(node))
 
 
+def _is_about_our_code(literal: nodes.literal, anchors: set[str]) -> bool:
+    """Whether a name is in the section "Build it", or in a step's text about our code. A step may
+    also describe etcd, but those paragraphs link to etcd's source."""
+    if "build-it" in anchors:
+        return True
+    targets = (link.get("refuri", "") for link in literal.parent.findall(nodes.reference))
+    is_step = any(anchor.startswith("step-") for anchor in anchors)
+    return is_step and not any(map(links.from_url, targets))
+
+
 def _opens_sentence(literal: nodes.literal) -> bool:
     node = literal.parent if isinstance(literal.parent, nodes.reference) else literal
     before = "".join(part.astext() for part in node.parent.children[: node.parent.index(node)])
@@ -140,7 +150,7 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
             if not name or "xref" in literal["classes"]:
                 continue
             names, weight = [name], NAMED
-            if name.kind == "function" and "build-it" in anchors:
+            if name.kind == "function" and _is_about_our_code(literal, anchors):
                 if text not in linked_by_text:
                     continue  # one of our functions, which only shares its name with etcd's
                 weight = IN_OUR_CODE

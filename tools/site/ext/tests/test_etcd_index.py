@@ -94,6 +94,12 @@ def test_our_function_with_the_name_of_an_unrelated_one_in_etcd_is_not_listed():
     assert index(watch=[section("how", code("takeSlice"))])
 
 
+def test_a_step_lists_a_function_only_from_a_paragraph_that_links_to_etcd():
+    assert index(watch=[section("step-1-send", code("takeSlice"))]) == {}
+    found = index(watch=[section("step-1-send", link("isUpToDate"), code("takeSlice"))])
+    assert {name.text for name in found} == {"raftLog.isUpToDate", "takeSlice"}
+
+
 def test_a_reference_table_links_the_names_in_its_first_column():
     cells = [nodes.entry("", nodes.paragraph("", "", code(text))) for text in ("--name", "--name")]
     row = nodes.row("", *cells)

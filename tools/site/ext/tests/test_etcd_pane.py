@@ -17,7 +17,8 @@ from bookext.etcd_mentions import REVIEW_SECTIONS
 from bookext.etcd_notes import TABLE, counterpart, parts, table
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
-from weave.etcd import files, links
+from weave.etcd import files, links, listing
+from weave.sphinx_ext import etcd_listing
 
 NODE = """// A made-up file: </script><img src=x onerror="fail()"> &amp; 你好
 package raft
@@ -48,7 +49,6 @@ import sys
 sys.path[:0] = [{str(EXTENSIONS)!r}, {str(ROOT / "tools")!r}]
 from bookext import pages, theme
 extensions = ["weave.sphinx_ext", "bookext.nodes", "bookext.etcd_index", "bookext.etcd_pane"]
-extensions += ["bookext.try_first"]
 weave_root = {str(ROOT)!r}
 weave_source_pages = False
 root_doc = "chapters/front-door"
@@ -147,6 +147,13 @@ def test_a_listing_has_its_lines_and_credit(book):
     assert '"walk-location">node.go:6–8<' in page
 
 
+def test_an_abridged_listing_keeps_its_line_numbers_and_marks_its_gaps():
+    shown = listing.parse("node.go#L9-L14", "comments 11")
+    figure = etcd_listing.figure(shown, files.File("node.go", NODE), "")
+    assert re.findall(r'data-n="(\d+)"', figure) == ["9", "10", "12", "13", "14"]
+    assert "if wait {\n    ⋯\n  }" in text(figure) and "abridged" in figure
+
+
 def test_notes_lead_to_the_section_and_to_our_code(book):
     notes = data(book / "site/_static/etcd-notes.js")["node.go"]
     assert notes[0]["section"] is None, "a link to the struct is not an explanation"
@@ -186,10 +193,9 @@ def test_every_note_of_the_book_names_an_explaining_section() -> None:
     assert named and not named - sections, f"correct these rows of {TABLE}"
 
 
-def test_an_opening_shows_the_go_and_its_table_first_and_offers_no_exercise(book: Path) -> None:
+def test_an_opening_shows_the_go_and_its_table_first(book: Path) -> None:
     page = (book / "site/chapters/front-door.html").read_text("utf-8")
     assert page.index("x-etcd") < page.index("b-branches") < page.index("x-newborn")
-    assert "Try it first" not in page
 
 
 def test_a_common_name_in_another_class_or_module_is_no_counterpart():

@@ -13,6 +13,7 @@ sys.path[:0] = [str(EXT), str(EXT.parents[2] / "tools")]
 
 from bookext import deck, deck_answers, deck_points, deck_primer, deck_text, slides  # noqa: E402
 from bookext.nodes import make, raw  # noqa: E402
+from weave.etcd import listing  # noqa: E402
 
 
 def excerpt(*lines, css="excerpt x-newborn"):
@@ -29,9 +30,10 @@ def cue(text, title="", **options):
 @pytest.fixture
 def warnings(monkeypatch):
     found = []
-    monkeypatch.setattr(
-        deck.logger, "warning", lambda text, *more, location: found.append(text % more)
-    )
+    for logger in (deck.logger, deck_points.logger):
+        monkeypatch.setattr(
+            logger, "warning", lambda text, *more, location: found.append(text % more)
+        )
     return found
 
 
@@ -66,9 +68,8 @@ def lines_on(slide):
 
 
 def test_a_step_shows_only_the_excerpt_that_has_a_cue():
-    offer = make("p", nodes.Text("Try it first"), class_="try-first")
     chosen = excerpt("void tick() {", "  log();", "  beat();", "}")
-    parts = excerpt("other();"), cue("Time passes.", "Ticks", omit=["log"]), offer, chosen
+    parts = excerpt("other();"), cue("Time passes.", "Ticks", omit=["log"]), chosen
     [slide] = step_of("Why.", *parts)
     assert lines_on(slide) == ["void tick() {", "  ⋯", "  beat();", "}"]
     assert (text_of(slide.title), text_of(slide.lead)) == ("Ticks", "Time passes.")
@@ -77,6 +78,21 @@ def test_a_step_shows_only_the_excerpt_that_has_a_cue():
 
 def test_a_cue_leaves_the_page():
     assert page(cue("Time passes."), excerpt("a")).next_node(deck_points.on_slide) is None
+
+
+@pytest.mark.parametrize(
+    ("options", "count"),
+    [
+        ({"show": ["10-20"], "mark": ["12"]}, 0),
+        ({"mark": ["21"]}, 1),
+        ({"show": ["5-12"]}, 1),
+        ({"omit": ["15"]}, 1),
+        ({"mark": ["return"]}, 1),
+    ],
+)
+def test_a_cue_is_compared_with_the_range_of_etcds_listing(warnings, options, count):
+    page(cue("A.", **options), nodes.container(listing=listing.parse("log.go#L10-L20", "14-16")))
+    assert len(warnings) == count
 
 
 def test_a_cue_that_no_longer_matches_its_code_is_reported(warnings):
@@ -207,7 +223,7 @@ def scene(attributes):
     figure = make(
         "figure",
         make("p", make("span"), nodes.Text("Why lines 2 to 4?"), class_="scene-question"),
-        raw(f'<raft-scene until="4" {attributes}></raft-scene>'),
+        raw(f'<raft-scene until="4" {attributes}><g data-seq="9"></g></raft-scene>'),
         make("span", nodes.Text("The vote is lost."), class_="scene-title"),
         make("details", make("summary"), make("div", prose("A crash.")), class_="answer"),
         class_="scene",
@@ -248,7 +264,9 @@ def test_a_chart_opens_on_the_lines_of_its_cue_and_then_shows_all_of_them():
     assert 'data-seq="1"' in whole and 'data-seq="17"' in whole
 
 
-@pytest.mark.parametrize("options", [{"show": ["9-3"]}, {"show": ["vote"]}, {"mark": ["3"]}])
+@pytest.mark.parametrize(
+    "options", [{"show": ["9-3"]}, {"show": ["vote"]}, {"mark": ["3"]}, {"show": ["10"]}]
+)
 def test_a_scene_rejects_other_options(warnings, options):
     step_of(cue("So.", **options), scene(""))
     assert len(warnings) == 1
