@@ -76,18 +76,6 @@
   ))
     reachable.observe(box);
 
-  // A reader who closes one Background fold finds it closed in every chapter. Only a click counts,
-  // because printing and links also open folds.
-  const { background } = globalThis.BOOK_PROGRESS;
-  for (const fold of document.querySelectorAll("details.background")) {
-    fold.open = background.isOpen();
-    const summary = fold.firstElementChild;
-    summary.addEventListener("click", (event) => {
-      if (!event.target.closest("a")) background.remember(!fold.open);
-    });
-  }
-  document.documentElement.classList.remove("background-closed");
-
   // Paper has no folds.
   const opened = [];
   addEventListener("beforeprint", () => {

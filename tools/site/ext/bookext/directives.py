@@ -56,7 +56,7 @@ class Fold(Boxed):
 
 
 class Background(Boxed):
-    """The primer for a visitor who has read no other chapter. book.js remembers if it is closed."""
+    """The primer for a visitor who has read no other chapter."""
 
     required_arguments, optional_arguments = 1, 0
 
@@ -64,7 +64,7 @@ class Background(Boxed):
         label = own(self.state, _("Background:"), self.lineno)
         title = make("summary", *label, nodes.Text(" "), *self.title())
         body = make("div", *self.body(), class_="folded")
-        return [make("details", title, body, class_="background", open="")]
+        return [make("details", title, body, class_="background")]
 
 
 class Question(Boxed):

@@ -14,7 +14,6 @@
 
   const FORMAT = 1;
   const READING = "raft-step-by-step.reading";
-  const BACKGROUND = "raft-step-by-step.background";
   const EXERCISES = "raft-step-by-step";
   const listeners = [];
 
@@ -84,17 +83,10 @@
     return !isNewer();
   }
 
-  const background = {
-    isOpen: () => attempt(() => localStorage.getItem(BACKGROUND)) !== "closed",
-    remember: (isOpen) =>
-      attempt(() => localStorage.setItem(BACKGROUND, isOpen ? "open" : "closed")),
-  };
-
   const { classList } = document.documentElement;
   classList.toggle("has-storage", attempt(canStore) === true);
   classList.toggle("has-progress", read().position.page !== "");
-  classList.toggle("background-closed", !background.isOpen());
   addEventListener("storage", notify);
   addEventListener("pageshow", notify); // the Back button restores a page without running scripts
-  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify, background };
+  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify };
 })();
