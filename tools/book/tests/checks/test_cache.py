@@ -35,7 +35,7 @@ FAULTS = {  # file, old text, new text, a check that must rerun, a check that st
         "coverage", "stage-CHANNEL",
     ),
     "a sentence": (
-        "chapters/channels.rst", "\nMap\n---\n", "\nMap\n---\n\nNo such thing.\n",
+        "chapters/channels.rst", "\nSummary\n-------\n", "\nSummary\n-------\n\nNo such thing.\n",
         "book", "outputs-channels",
     ),
     "an output": (

@@ -44,14 +44,14 @@ def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, 
     output = printed(own, capsys, lines)
     assert output.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
     assert output.count("yours to write") == 1 and "also stops 1 other test" in output
-    assert "elections.html#step-5-" in output and "\nNext: raft::Raft::hup in " in output
+    assert "elections.html#step-2-" in output and "\nNext: raft::Raft::hup in " in output
 
 
 def test_a_voting_bug_does_not_hide_behind_other_failures(own, capsys):
     others = ["MessageKinds.ThreeTypesMeanTheSameInEveryTerm", "Validate.NamesWhatIsWrong", ALONE]
     output = printed(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
     assert output.index(f"{ALONE} is wrong") < output.index(f"{VOTE} is wrong")
-    assert re.search(r"canVoteFor: see .*\n.*elections.html#step-5-", output)
+    assert re.search(r"canVoteFor: see .*\n.*elections.html#step-4-", output)
     assert all(test in output for test in others)
 
 
@@ -76,7 +76,7 @@ def test_a_mark_names_a_stub_once_and_the_passages_of_its_failures():
     mark = Mark(tests, [FaultResult("Logs", 0, 1, "wrong")])
     lines = "\n".join(report.lines(milestone.for_stage(milestone.named("READY"), "LOG", "1"), mark))
     assert lines.count("yours to write") == 1 and f"✗ {ALONE}" in lines
-    assert "elections.html#step-5-" in lines and "replication.html#step-" in lines
+    assert "elections.html#step-2-" in lines and "replication.html#step-" in lines
 
 
 def test_a_marks_one_line_keeps_both_values_of_long_expressions():
