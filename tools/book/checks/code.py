@@ -54,8 +54,7 @@ TESTS = "tests"  # CMake's name for the rooms' test programs
 CORE = "core"  # the name of the check that runs CORE_PROGRAMS
 CORE_PROGRAMS = ("base_test", "csp_test", "raftpb_test", "raft_test", "rafttest_test", "node_test")
 # Instrumented code makes GCC 12 warn of overlaps that are not there (-Wrestrict, GCC bug 105651),
-# so its sanitizers' builds are not strict. g++ compiles every line strictly in the stages' own
-# checks.
+# so its sanitizers' builds are not strict. The check `optimised` fails on g++'s warnings.
 
 
 def _built(
