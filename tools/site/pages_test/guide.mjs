@@ -100,13 +100,13 @@ async function checkProgress(visit, { axe }) {
     await go("index");
     ok(await page.locator(".resume").isHidden(), "a new visitor is asked to continue");
     await go("chapters/log");
-    await readUpTo(page, "how-etcd-does-it");
+    await readUpTo(page, "the-problem");
     await go("docs/glossary");
     await go("index");
-    match(await page.locator(".resume a").innerText(), /^The Raft log.* › How etcd does it$/);
+    match(await page.locator(".resume a").innerText(), /^The Raft log.* › The problem$/);
     equal(await axe(page, ".resume"), "");
     await page.locator(".resume a").click();
-    await page.waitForURL(/chapters\/log\.html#how-etcd-does-it$/);
+    await page.waitForURL(/chapters\/log\.html#the-problem$/);
   });
 
   await visit("guide: a finished chapter is marked, and can be unmarked", async ({ page, go }) => {
@@ -285,11 +285,11 @@ export const checkSharedProgress = (tools) =>
   visitor(tools)("chinese: both editions share the progress", async ({ page, go }) => {
     await go("chapters/majorities");
     await choose(page, "learn");
-    await readUpTo(page, "how-etcd-does-it");
+    await readUpTo(page, "the-problem");
     await go("zh/index");
     match(await page.locator(".resume a").innerText(), /^[^›]*\p{Script=Han}[^›]*$/u);
     await page.locator(".resume a").click();
-    await page.waitForURL(/zh\/chapters\/majorities\.html#how-etcd-does-it$/);
+    await page.waitForURL(/zh\/chapters\/majorities\.html#the-problem$/);
     await page.locator(".prev-page").click();
     await page.waitForURL(/zh\/docs\/parts\/part-2\.html$/);
     await go("zh/chapters/log");

@@ -181,6 +181,7 @@ await asReader("a chapter shows the reader's function, and its exercise's editor
   await page.goto(`${root}chapters/elections.html`);
   await page.locator(".ex-offer button").first().click();
   await page.locator(".pane .cm-content").waitFor();
+  await page.locator("details:has(.small-raft) > summary").click();
   await press(page, /^Show your startElection$/); // onRequestVote is still empty
   assert.match(await page.locator(".pane").innerText(), /startElection\(\) \{\nmyOwnLine/);
   await page.locator("article.exercise .cm-content").waitFor();

@@ -26,7 +26,7 @@ def test_a_route_visits_existing_pages_once_and_chapters_in_order(route):
 @pytest.mark.parametrize("slug", LEARN)
 def test_a_chapter_of_learn_raft_recalls_the_tutorial_and_summarizes_what_the_route_skips(slug):
     page = (story.ROOT / f"chapters/{slug}.rst").read_text("utf-8")
-    [box] = re.findall(r"^\.\. small-raft::.*\n(?:(?:   .*)?\n)+", page, re.MULTILINE)
+    [box] = re.findall(r"^   \.\. small-raft::.*\n(?:(?:      .*)?\n)+", page, re.MULTILINE)
     needs = re.search(r":needs:.*\n(?:      .*\n)*", page)[0]
     slugs = [chapter.slug for chapter in STORY.chapters]
     needed = set(re.findall(r":`([\w-]+)`", needs))
