@@ -105,7 +105,7 @@ def test_the_template_of_each_kind_is_an_exercise(kind):
 
 def test_the_chapter_template_uses_only_registered_directives_and_options(registered):
     text = (TEMPLATES / "chapter.rst").read_text(encoding="utf-8")
-    used = re.findall(r"^\.\. ([\w-]+)::.*\n((?: {3}:[\w-]+:.*\n)*)", text, re.MULTILINE)
+    used = re.findall(r"^ *\.\. ([\w-]+)::.*\n((?: +:[\w-]+:.*\n)*)", text, re.MULTILINE)
     for name, options in used:
         if name in {"list-table", "code-block"}:
             continue
