@@ -218,11 +218,12 @@ TEST(Election, AFollowerSendsAProposalOnToItsLeader) {
   step(p, heartbeat(2, 1, 1));
   p.write();
   const Message proposal{
-      .type = MessageType::MsgProp, .from = 1, .entries = {{.data = "color=blue"}}};
+      .type = MessageType::MsgProp, .from = 3, .entries = {{.data = "color=blue"}}};
   EXPECT_FALSE(p.raft.step(proposal));
   const auto said = p.write();
   ASSERT_EQ(said.size(), 1u);
   EXPECT_EQ(said[0].to, 2u);
+  EXPECT_EQ(said[0].from, 3u) << "a forwarded message keeps its original sender";
   EXPECT_EQ(said[0].term, 0u) << "a proposal belongs to no term";
   EXPECT_EQ(said[0].entries, proposal.entries);
 }
