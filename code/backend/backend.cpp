@@ -286,7 +286,7 @@ void Backend::finishRestore() {
 
 // The cost of a snapshot file is proportional to the number of records. If the next
 // snapshot waits for half as many entries as there are records, each record is written
-// three times on average, however large the store gets. A compaction keeps the tombstones
+// twice on average, however large the store grows. A compaction keeps the tombstones
 // of its own revision, which must not postpone the snapshots of a store that was just
 // emptied.
 raftpb::Index Backend::snapshotCount() const {
