@@ -25,6 +25,10 @@ set_source_files_properties(base/check.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION
 
 find_package(GTest)
 include(GoogleTest)
+# Failed tests print enumerators and errors by name.
+add_library(test_printers INTERFACE IMPORTED)
+target_compile_options(
+  test_printers INTERFACE "SHELL:-include \"${CMAKE_CURRENT_SOURCE_DIR}/base/printers_test.hpp\"")
 #if STAGE >= MESSAGES
 option(BOOK_FUZZ "ROOM/x_fuzz.cpp makes the program x_fuzz; needs clang" OFF)
 #endif
@@ -39,7 +43,7 @@ set_source_files_properties(
 function(add_tests name)
   if(ARGN AND TARGET GTest::gmock)  # Debian has it in a package of its own
     add_executable(${name} ${ARGN})
-    target_link_libraries(${name} PRIVATE ${libraries} GTest::gmock GTest::gtest_main)
+    target_link_libraries(${name} PRIVATE ${libraries} test_printers GTest::gmock GTest::gtest_main)
     if(room IN_LIST pure_rooms)  # which takes two thirds of the time
       target_compile_options(${name} PRIVATE -fno-exceptions)
     endif()

@@ -72,7 +72,8 @@ TEST(Compactor, KeepsTheHistoryOfTheLastInterval) {
     const std::int64_t start = pods.etcd.revision();
     for (const char* data : {"1", "2"}) pods.put("web", data);
     ASSERT_FALSE(compactor.tick());
-    EXPECT_EQ(pods.etcd.state().kv.compactRev(), start);
+    EXPECT_EQ(pods.etcd.state().kv.compactRev(), start)
+        << "the compactor must keep the revisions of the last interval";
     EXPECT_EQ(pods.etcd.range({.key = kCompactRevKey})->kvs.at(0).value.view(),
               std::to_string(start));
   }

@@ -101,7 +101,8 @@ class RandomRun {
       all.items.insert(all.items.end(), page->items.begin(), page->items.end());
       next = page->next;
     }
-    EXPECT_EQ(wordsOf(all), expectedAt(all.resourceVersion));
+    EXPECT_EQ(wordsOf(all), expectedAt(all.resourceVersion))
+        << "all pages of a list must be read at the same revision";
     ++coverage_.completeLists;
   }
 

@@ -34,7 +34,8 @@ TEST(GuaranteedUpdate, RetriesOnTopOfAConcurrentWrite) {
   pods.put("web", "pod");
   pods.beforeCall(2, [&] { pods.put("web", "pod+node"); });
   EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("+label"))),
-            "web=pod+node+label@4");
+            "web=pod+node+label@4")
+      << "an update must detect a concurrent write, and must not overwrite it";
   EXPECT_EQ(pods.etcd.takeCalls(), "Range Txn Txn ");
 }
 

@@ -18,7 +18,8 @@ TEST(WatchCache, ListsOnceAndThenFollowsTheEvents) {
   EXPECT_EQ(wordsOf(cache.list(0)), "at 4: a=1@2 b=1@3 c=1@4");
   pods.erase("b");
   ASSERT_FALSE(cache.poll());
-  EXPECT_EQ(wordsOf(cache.list(6)), "at 6: a=2@5 c=1@4");
+  EXPECT_EQ(wordsOf(cache.list(6)), "at 6: a=2@5 c=1@4")
+      << "the cache must receive every event after the revision of its list";
   EXPECT_EQ(cache.find("a"), (Object{"a", "2", 5}));
   EXPECT_FALSE(cache.find("b"));
   EXPECT_EQ(pods.etcd.takeCalls(), "Range Range Watch ");

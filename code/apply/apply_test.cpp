@@ -37,7 +37,8 @@ TEST(Apply, SkipsAnEntryThatWasAlreadyApplied) {
   for (const raftpb::Index index : {1U, 2U, 1U, 2U, 3U}) {
     ASSERT_TRUE(applyEntry(state, entryOf(index, putOf("a", "1"))));
   }
-  EXPECT_EQ(state.kv.range({.key = "a"})->front().version, 3);
+  EXPECT_EQ(state.kv.range({.key = "a"})->front().version, 3)
+      << "an entry at or below the consistent index must not be applied again";
 }
 
 // INV-APPLY-4
@@ -54,7 +55,8 @@ TEST(Apply, FailsOnUnknownFieldsAndTruncatedEntries) {
 #endif
   for (const auto& [data, why] : unknown) {
     State state;
-    EXPECT_EQ(applyEntry(state, {.index = 1, .data = data}).error().message(), why);
+    EXPECT_EQ(applyEntry(state, {.index = 1, .data = data}).error().message(), why)
+        << "a member must reject an entry that it cannot decode completely";
     EXPECT_EQ(state.consistentIndex, 0U);
     EXPECT_EQ(keysOf(state), "");
   }

@@ -106,7 +106,10 @@ TEST(Permissions, CoverEveryKeyThatARequestMayTouch) {
     const auto& [request, isPermitted] = table[row];
     State state = before;
     const Error expected = isPermitted ? Error() : auth::Errc::PermissionDenied;
-    EXPECT_EQ(sendAs(state, "ada", request), expected) << "row " << row;
+    EXPECT_EQ(sendAs(state, "ada", request), expected)
+        << "a request needs permission for exactly the keys that any of its branches may "
+           "touch: row "
+        << row;
     EXPECT_TRUE(isPermitted || keysOf(state) == keysOf(before)) << "row " << row;
     state = before;
     EXPECT_FALSE(sendAs(state, "root", request)) << "row " << row;

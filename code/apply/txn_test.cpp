@@ -33,9 +33,11 @@ TEST(Txn, RunsTheBranchThatTheComparesSelect) {
   const auto swap = txnOf({valueIs("lock", "free")}, {{putOf("lock", "mine")}},
                           {{pb::RangeRequest{.key = "lock"}}});
   state.kv.put("lock", "free");
-  EXPECT_TRUE(txn(state, swap)->succeeded);
+  EXPECT_TRUE(txn(state, swap)->succeeded)
+      << "a transaction whose compares hold must run its success branch";
   const pb::TxnResponse second = *txn(state, swap);
-  EXPECT_FALSE(second.succeeded);
+  EXPECT_FALSE(second.succeeded)
+      << "a transaction with a false compare must run its failure branch";
   EXPECT_EQ(wordsOf(std::get<pb::RangeResponse>(second.responses.at(0).response).kvs),
             "lock=mine ");
   EXPECT_EQ(second.header.revision, 3) << "a read-only branch adds no revision";
@@ -49,7 +51,8 @@ TEST(Txn, StepsShareOneRevisionAndReadsSeeEarlierWrites) {
   const pb::TxnResponse response = *txn(state, r);
   EXPECT_EQ(std::get<pb::RangeResponse>(response.responses[0].response).count, 0);
   EXPECT_EQ(std::get<pb::RangeResponse>(response.responses[2].response).count, 1);
-  EXPECT_EQ(response.header.revision, 2);
+  EXPECT_EQ(response.header.revision, 2)
+      << "all writes of a transaction must share one revision";
   EXPECT_EQ(state.kv.range({.key = "b"})->front().modRevision, 2);
 }
 
@@ -66,8 +69,9 @@ TEST(Txn, AnInvalidLastStepPreventsAllWrites) {
     state.kv.put("old", "1");
     state.kv.put("old", "2");
     ASSERT_FALSE(state.kv.compact(3));
-    EXPECT_EQ(txn(state, txnOf({}, {{putOf("a", "1")}, step})).error(), why);
-    EXPECT_EQ(keysOf(state), "old=2 ");
+    EXPECT_EQ(txn(state, txnOf({}, {{putOf("a", "1")}, step})).error(), why)
+        << "a transaction with an invalid operation must be rejected";
+    EXPECT_EQ(keysOf(state), "old=2 ") << "a rejected transaction must write nothing";
     EXPECT_EQ(state.kv.currentRev(), 3);
   }
 }
@@ -103,7 +107,8 @@ TEST(Txn, BothBranchesAreCheckedAndCountAsWrites) {
   const pb::RequestOp inner{txnOf({valueIs("a", "1")}, {}, {bad})};
   for (const pb::RequestOp& step : {bad, inner}) {
     for (const auto& r : {txnOf({}, {step}), txnOf({valueIs("a", "1")}, {}, {step})}) {
-      EXPECT_EQ(txn(state, r).error(), pb::Errc::LeaseNotFound);
+      EXPECT_EQ(txn(state, r).error(), pb::Errc::LeaseNotFound)
+          << "a put with an unknown lease must be rejected";
       EXPECT_TRUE(hasPut(r));
     }
   }
@@ -125,7 +130,8 @@ TEST(Writes, ReturnPreviousValuesOnlyOnRequestWithAndWithoutLeases) {
       EXPECT_EQ(wordsOf(deleted.prevKvs), prevKv ? "a=2 b=1 " : "");
       EXPECT_EQ(deleted.deleted, 2);
       EXPECT_EQ(deleted.header.revision, 5);
-      EXPECT_TRUE(state.leases[7].keys.empty());
+      EXPECT_TRUE(state.leases[7].keys.empty())
+          << "a deleted key must be detached from its lease";
       EXPECT_EQ(deleteRange(state, {.key = "a", .rangeEnd = "z"}).deleted, 0);
     }
   }
@@ -141,7 +147,8 @@ TEST(Txn, InnerComparesSeeTheStoreAsItWasBefore) {
   const auto inner =
       txnOf({valueIs("a", "1")}, {{putOf("saw", "new")}}, {{putOf("saw", "old")}});
   ASSERT_TRUE(txn(state, txnOf({}, {{putOf("a", "1")}, {inner}})));
-  EXPECT_EQ(keysOf(state), "a=1 saw=old ");
+  EXPECT_EQ(keysOf(state), "a=1 saw=old ")
+      << "a nested compare must see the store as it was before the transaction";
 }
 
 TEST(Txn, PutSupportsIgnoreValueIgnoreLeaseAndPrevKv) {
@@ -155,7 +162,8 @@ TEST(Txn, PutSupportsIgnoreValueIgnoreLeaseAndPrevKv) {
   EXPECT_EQ(state.kv.range({.key = "a"})->front().lease, 7);
   applyRequest(state, pb::PutRequest{.key = "a", .ignoreValue = true});
   EXPECT_EQ(keysOf(state), "a=2 ");
-  EXPECT_TRUE(state.leases[7].keys.empty());
+  EXPECT_TRUE(state.leases[7].keys.empty())
+      << "a put without a lease must detach the key from its old lease";
 }
 
 TEST(Txn, PutWithIgnoreValueOrIgnoreLeaseRejectsAMissingKey) {
@@ -172,7 +180,8 @@ TEST(Compare, AMissingKeyHasZeroRevisionsAndNoValue) {
   const mvcc::Store kv;
   EXPECT_TRUE(holds(kv, {.target = CompareTarget::Create, .key = "a"}));
   EXPECT_TRUE(holds(kv, {.result = CompareResult::Less, .key = "a", .version = 1}));
-  EXPECT_FALSE(holds(kv, valueIs("a", "")));
+  EXPECT_FALSE(holds(kv, valueIs("a", "")))
+      << "a compare of a missing key's value must be false";
   pb::Compare differs = valueIs("a", "1");
   differs.result = CompareResult::NotEqual;
   EXPECT_FALSE(holds(kv, differs));
@@ -190,7 +199,8 @@ TEST(Compare, OfARangeHasToHoldForEveryKey) {
                       .rangeEnd = "z"});
   };
   EXPECT_TRUE(changedAfter(1));
-  EXPECT_FALSE(changedAfter(2));
+  EXPECT_FALSE(changedAfter(2))
+      << "a compare of a range must hold for every key in the range";
   EXPECT_TRUE(holds(kv, {.target = CompareTarget::Lease, .key = "a", .lease = 5}));
 }
 

@@ -95,7 +95,8 @@ TEST(AuthStoreWithoutRoot, CannotBeEnabled) {
 
 TEST_F(AuthStore, ChecksTheRevisionThenTheUserThenTheRange) {
   EXPECT_EQ(store_.checkRange({"root", 0}, Access::Write, "a"), Errc::UserEmpty);
-  EXPECT_EQ(store_.checkRange({"root", 6}, Access::Write, "a"), Errc::AuthOldRevision);
+  EXPECT_EQ(store_.checkRange({"root", 6}, Access::Write, "a"), Errc::AuthOldRevision)
+      << "a request that was authenticated before the last auth change must be rejected";
   EXPECT_EQ(store_.checkRange({"bob", 7}, Access::Write, "a"), Errc::PermissionDenied);
   EXPECT_FALSE(store_.checkRange({"root", 7}, Access::Read, "z"));
   EXPECT_FALSE(checkAda(Access::Write, "b"));

@@ -67,7 +67,8 @@ TEST(Backend, SaveFileCapturesTheStateAtTheTimeOfTheCall) {
   backend.apply(entryOf(4, etcdserverpb::CompactionRequest{.revision = 4}));
   aside.join();
   ASSERT_FALSE(restored.restoreFile(file));
-  EXPECT_EQ(restored.stateHash(), hash);
+  EXPECT_EQ(restored.stateHash(), hash)
+      << "a snapshot must not include entries that were applied after it began";
   EXPECT_EQ(restored.read([](const auto& state) { return state.consistentIndex; }), 2U);
 }
 

@@ -35,7 +35,8 @@ TEST(Database, RoundTripPreservesTheWholeReplicatedState) {
         apply::applyEntry(before.state, entryOf(++index, request))->outcome.refusal);
   }
   const apply::State after = throughAFile(databaseOf(before))->state;
-  EXPECT_EQ(after.consistentIndex, 11U);
+  EXPECT_EQ(after.consistentIndex, 11U)
+      << "the file must store the consistent index, or a restart applies entries twice";
   EXPECT_EQ(after.term, 1U);
   EXPECT_EQ(after.kv.compactRev(), 4);
   for (const int revision : {4, 5, 6, 7}) {

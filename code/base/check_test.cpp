@@ -18,7 +18,7 @@ TEST(CheckDeathTest, StopsTheProcessAndSaysWhy) {
 TEST(Check, EvaluatesItsConditionOnce) {
   int evaluations = 0;
   RAFT_CHECK(++evaluations == 1, "one evaluation");
-  EXPECT_EQ(evaluations, 1);
+  EXPECT_EQ(evaluations, 1) << "RAFT_CHECK must not repeat its condition's side effects";
 }
 
 }  // namespace

@@ -119,7 +119,8 @@ TEST(Bolt, NewerMetaPageIsUsedOnlyIfItIsIntact) {
   });
   EXPECT_EQ(readMeta(file)->txid, 2U);
   change<Meta>(file, sizeof(Page), [](Meta& meta) { meta.root.root = 9; });  // torn
-  EXPECT_EQ(readMeta(file)->txid, 1U);
+  EXPECT_EQ(readMeta(file)->txid, 1U)
+      << "a meta page with a wrong checksum must be ignored in favor of the older page";
   EXPECT_TRUE(contentOf(file));
   file.bytes[kPageSize + sizeof(Page) + 20] ^= 1;
   EXPECT_EQ(contentOf(file).error().message(), "invalid database");

@@ -75,7 +75,8 @@ TEST(Context, TheFirstEndIsTheOneThatCounts) {
   context.done().recv();
   cancel();
   cancel();
-  EXPECT_EQ(context.err(), Errc::DeadlineExceeded);
+  EXPECT_EQ(context.err(), Errc::DeadlineExceeded)
+      << "a later cancel must not change why a context ended";
 }
 
 // INV-CONTEXT-1
@@ -241,8 +242,8 @@ TEST(Context, AnEndedChildIsForgottenByItsParentAndByTheTimer) {
     EXPECT_EQ(root.childCount(), 1U);
     EXPECT_EQ(pendingTimers(), before + 1);
     cancel();
-    EXPECT_EQ(root.childCount(), 0U);
-    EXPECT_EQ(pendingTimers(), before);
+    EXPECT_EQ(root.childCount(), 0U) << "a parent must release a child that has ended";
+    EXPECT_EQ(pendingTimers(), before) << "a context that has ended must stop its timer";
   }
 }
 

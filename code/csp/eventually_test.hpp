@@ -7,10 +7,11 @@
 
 namespace csp {
 
-/// Polls `condition` for at most 30 seconds, and returns whether it became true.
+/// Polls `condition` for at most `patience`, and returns whether it became true.
 template <class Condition>
-bool eventually(Condition condition) {
-  const auto end = fromNow(std::chrono::seconds(30));
+bool eventually(Condition condition,
+                std::chrono::seconds patience = std::chrono::seconds(30)) {
+  const auto end = fromNow(patience);
   while (!condition()) {
     if (Clock::now() > end) return false;
     (void)after(std::chrono::milliseconds(2)).recv();

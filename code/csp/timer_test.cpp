@@ -129,7 +129,7 @@ TEST(After, NeedsNobodyToTakeTheValue) {
   after(milliseconds(1));
   const auto next = after(milliseconds(2));
   EXPECT_TRUE(csp::soon([&] { return next.size() == 1; }))
-      << "nobody has to take the first";
+      << "a value that no thread receives must not block the timer thread";
 }
 
 }  // namespace

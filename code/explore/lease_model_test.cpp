@@ -39,7 +39,8 @@ TEST(ExploreLease, ReplayRepeatsEveryRunOfASearch) {
     explore::Replay replay(
         explore::decodeSchedule(schedule).value_or(std::vector<int>{}));
     const explore::LeaseRun again = explore::runAndRecord(kReelected, replay);
-    EXPECT_EQ(again.accesses, run.accesses) << schedule;
+    EXPECT_EQ(again.accesses, run.accesses)
+        << "a replay must repeat the recorded run of the schedule " << schedule;
     EXPECT_EQ(again.end, run.end) << schedule;
     if (run.end == explore::End::Failed) ++failures;
   } while (search.next());
@@ -67,7 +68,8 @@ TEST(ExploreLease, NaiveHandlerFailsWithOnePreemption) {
 TEST(ExploreLease, ReelectionNeedsThreePreemptions) {
   const explore::SearchResult two =
       explore::explore(kReelected.plain, {.preemptions = 2});
-  EXPECT_EQ(two.failure, "");
+  EXPECT_EQ(two.failure, "")
+      << "a search with two preemptions must not reach a bug that needs three";
   EXPECT_TRUE(two.isComplete);
   const explore::SearchResult five =
       explore::explore(kReelected.plain, {.preemptions = 5});
@@ -100,7 +102,7 @@ TEST(ExploreLease, PruningSavesRunsAndLosesNoOutcome) {
   for (int bound = 0; bound <= 6; ++bound) {
     EXPECT_EQ(readsOfTheHandler<explore::DepthFirst>(bound, pruned),
               readsOfTheHandler<explore::Unpruned>(bound, unpruned))
-        << "with a bound of " << bound;
+        << "pruning must not lose an outcome with a bound of " << bound;
   }
   EXPECT_LT(pruned, unpruned);
 }

@@ -28,7 +28,7 @@ EXPLORE(ClaimInEveryOrder, OneOfTwoSucceeds) {
   Thread other("other", [&] { claim(left); });
   claim(right);
   other.join();
-  EXPECT_EQ(claims.load(), 1);
+  EXPECT_EQ(claims.load(), 1) << "exactly one of two threads may claim a parked thread";
 }
 
 // INV-SELECT-1

@@ -97,7 +97,8 @@ TEST(Disk, LosesTheWritesOfAFailedSync) {
   EXPECT_FALSE(file->sync()) << "the next sync does not report the error again";
   EXPECT_EQ(*file->read(0, 3), "abc")
       << "the lost write is still readable from the cache";
-  EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{""}));
+  EXPECT_EQ(outcomes(disk, "log"), (std::set<std::string>{""}))
+      << "a later fsync must not make the writes of a failed fsync durable";
 }
 
 // INV-DISK-3

@@ -28,7 +28,9 @@ TEST(ReplaceFile, LeavesTheOldFileOrTheNewOneWheneverThePowerFails) {
     cuts += disk.powerCuts([&](MemoryDisk& after) { found.insert(contentOf(after)); });
   });
   ASSERT_FALSE(replaceFile(disk, "state", kNew));
-  EXPECT_EQ(found, (std::set<std::string>{kOld, kNew})) << "after " << cuts << " cuts";
+  EXPECT_EQ(found, (std::set<std::string>{kOld, kNew}))
+      << "a power cut must leave the whole old file or the whole new file; after " << cuts
+      << " cuts";
 }
 
 // INV-DISK-1
@@ -36,7 +38,10 @@ TEST(ReplaceFile, NewContentsAreDurableOnReturn) {
   MemoryDisk disk;
   ASSERT_FALSE(replaceFile(disk, "state", kOld));
   ASSERT_FALSE(replaceFile(disk, "state", kNew));
-  disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(contentOf(after), kNew); });
+  disk.powerCuts([](MemoryDisk& after) {
+    EXPECT_EQ(contentOf(after), kNew)
+        << "once replaceFile has returned, the new contents must survive a power cut";
+  });
 }
 
 TEST(ReplaceFile, RemovesATemporaryFileLeftByACrash) {

@@ -42,7 +42,8 @@ TEST(Floods, CallsOfAClientThatNeverReadsWait) {
   client.send(manyCalls(1000, "/large"));
   EXPECT_TRUE(eventually([&] { return served.large == 4; }));
   expectToBeServed(served);
-  EXPECT_EQ(served.large, 4);
+  EXPECT_EQ(served.large, 4)
+      << "the server must not start more calls for a client that reads no responses";
   EXPECT_LT(served.totals->bytes, 6U << 20U);
 }
 

@@ -85,7 +85,8 @@ TEST(Store, StoresAValueBeforeItNotifiesTheWaiter) {
   const auto applied = store.applied.add(7);
   const ReadsAtOnce reader(store);
   store.apply(entryOf({.id = 7, .changes = {{"colour", "blue"}}}));
-  EXPECT_EQ(reader.found, "blue");
+  EXPECT_EQ(reader.found, "blue")
+      << "a client must be able to read its write as soon as it is notified";
 }
 
 TEST(Store, IsRestoredFromASnapshot) {

@@ -24,7 +24,8 @@ TEST(LessorBesideEtcd, ClearsExistingCheckpointsEachTimeAnEtcdArrives) {
     leader.lessor.setPolicy({});
     EXPECT_NE(leader.at(now), "");
     leader.lessor.setPolicy({.writesCheckpoints = false});
-    EXPECT_EQ(leader.round({.began = now}, true), "7 has 0 ") << "this proposal is lost";
+    EXPECT_EQ(leader.round({.began = now}, true), "7 has 0 ")
+        << "the leader must clear a lease's checkpoint when an etcd joins";
     EXPECT_EQ(leader.at(now), "7 has 0 ");
     EXPECT_EQ(leader.at(now), "");
   }

@@ -18,9 +18,11 @@ TEST(Lessor, RevokesALeaseOneTtlAfterItsLastKeepAlive) {
   leader.grant(7, 10, 0);
   leader.grant(8, 10, 0);
   EXPECT_EQ(leader.keepAlive(7, 6'000), "");
-  EXPECT_EQ(leader.at(10'000), "");
-  EXPECT_EQ(leader.at(10'001), "revoke 8 ");
-  EXPECT_EQ(leader.at(16'000), "");
+  EXPECT_EQ(leader.at(10'000), "")
+      << "a lease must not be revoked before its TTL has passed";
+  EXPECT_EQ(leader.at(10'001), "revoke 8 ")
+      << "after one TTL, lease 8 must expire, but the renewed lease 7 must not";
+  EXPECT_EQ(leader.at(16'000), "") << "a keep-alive must restart the lease's whole TTL";
   EXPECT_EQ(leader.at(16'001), "revoke 7 ");
   EXPECT_EQ(leader.keepAlive(7, 17'000), "");
   EXPECT_EQ(leader.at(99'000), "");
@@ -31,7 +33,8 @@ TEST(Lessor, RetriesALostRevocation) {
   Leader leader;
   leader.grant(7, 10, 0);
   EXPECT_EQ(leader.round({.began = 11'000}, true), "revoke 7 ");
-  EXPECT_EQ(leader.at(11'100), "revoke 7 ");
+  EXPECT_EQ(leader.at(11'100), "revoke 7 ")
+      << "the leader must propose a lost revocation again";
   EXPECT_EQ(leader.at(11'200), "");
 }
 
@@ -40,7 +43,8 @@ TEST(Lessor, ANewLeaderRestartsEveryTtl) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.elect(9'000);
-  EXPECT_EQ(leader.at(19'000), "");
+  EXPECT_EQ(leader.at(19'000), "")
+      << "a new leader cannot know the last keep-alive, so it must restart the TTL";
   leader.elect(19'000);
   EXPECT_EQ(leader.at(29'000), "");
   EXPECT_EQ(leader.at(29'001), "revoke 7 ");
@@ -51,7 +55,9 @@ TEST(Lessor, DoesNotRevokeALeaseThatExpiresDuringASlowRound) {
   Leader leader;
   leader.grant(7, 10, 0);
   leader.commit(pb::LeaseGrantRequest{.ttl = 2, .id = 8});
-  EXPECT_EQ(leader.round({.began = 9'000, .now = 12'000}), "");
+  EXPECT_EQ(leader.round({.began = 9'000, .now = 12'000}), "")
+      << "a lease that expires during a round may have a keep-alive waiting, so it must "
+         "not be revoked yet";
   EXPECT_EQ(leader.keepAlive(7, 12'000), "");
   EXPECT_EQ(leader.at(14'001), "revoke 8 ");
 }
@@ -74,9 +80,12 @@ TEST(Checkpoints, GiveTheNextLeaderTheRemainingTtl) {
   leader.grant(7, 3600, 0);
   leader.grant(8, 3600, 0);
   EXPECT_EQ(leader.keepAlive(8, 200'000), "");
-  EXPECT_EQ(leader.at(300'500), "7 has 3300 ");
+  EXPECT_EQ(leader.at(300'500), "7 has 3300 ")
+      << "after five minutes without a keep-alive, the leader must checkpoint the "
+         "remaining TTL";
   leader.elect(400'000);
-  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 400'500).ttl, 3299);
+  EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 400'500).ttl, 3299)
+      << "a new leader must continue from the checkpointed TTL";
   EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {8}, 400'500).ttl, 3599);
 }
 
@@ -116,7 +125,9 @@ TEST(Checkpoints, AreClearedByAKeepAlive) {
   Leader leader;
   leader.grant(7, 3600, 0);
   EXPECT_EQ(leader.at(3'000'000), "7 has 600 ");
-  EXPECT_EQ(leader.keepAlive(7, 3'001'000), "7 has 0 ");
+  EXPECT_EQ(leader.keepAlive(7, 3'001'000), "7 has 0 ")
+      << "a keep-alive must clear the checkpoint, or the next leader expires the lease "
+         "early";
   EXPECT_EQ(leader.keepAlive(7, 3'002'000), "");
   leader.elect(3'003'000);
   EXPECT_EQ(leader.lessor.timeToLive(leader.state.leases, {7}, 3'003'500).ttl, 3599);
@@ -169,7 +180,8 @@ TEST(Lessor, NeverRevokesEarlyDespiteLostProposalsAndElections) {
       if (isLost) leader.elect(now);
       if (renews && !isLost) promised[id] = now + 100'000 * id * id;
       for (const auto& [each, until] : promised) {
-        ASSERT_TRUE(until < now || leader.state.leases.contains(each)) << seed;
+        ASSERT_TRUE(until < now || leader.state.leases.contains(each))
+            << "a lease was revoked less than one TTL after a keep-alive: seed " << seed;
       }
     }
   }

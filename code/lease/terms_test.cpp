@@ -38,7 +38,8 @@ TEST(Terms, ARevocationOfAnOldLeaderIsNotForwarded) {
   StuckLeader trio;
   trio.work();
   trio.propose(1, trio.revocations, trio.members.at(1).lessor.term());
-  EXPECT_EQ(trio.keys(), "lock=Ada ");
+  EXPECT_EQ(trio.keys(), "lock=Ada ")
+      << "a deposed leader's revocation must not delete the key of a renewed lease";
 }
 
 // INV-LEASE-1

@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "base/random.hpp"
 #include "mvcc/copies.hpp"
 #include "mvcc/store.hpp"
@@ -24,13 +25,15 @@ Store deferringStoreWith(int versions, const std::string& value = "v") {
 TEST(Slices, CompactedReadsFailBeforeTheRecordsAreRemoved) {
   Store store = deferringStoreWith(10);
   ASSERT_FALSE(store.compact(11));
-  EXPECT_EQ(store.range({.key = "a"}, 10).error(), Errc::Compacted);
+  EXPECT_EQ(store.range({.key = "a"}, 10).error(), Errc::Compacted)
+      << "a compacted revision must be unreadable before its records are removed";
   EXPECT_EQ(store.size(), 10U);
   EXPECT_TRUE(store.compactSlice(4));
-  EXPECT_EQ(store.size(), 6U);
+  EXPECT_EQ(store.size(), 6U)
+      << "a slice must remove as many old records as its limit allows";
   EXPECT_EQ(store.finishedCompactRev(), -1);
   EXPECT_FALSE(store.compactSlice(6));
-  EXPECT_EQ(store.size(), 1U);
+  EXPECT_EQ(store.size(), 1U) << "compaction must leave only the key's latest version";
   EXPECT_EQ(store.finishedCompactRev(), 11);
   EXPECT_FALSE(store.compactSlice(1));
 }
@@ -50,7 +53,8 @@ TEST(Slices, ASecondCompactionDoesNotRestartThePass) {
     EXPECT_TRUE(store.compactSlice(3));
   }
   EXPECT_EQ(store.finishedCompactRev(), 8);
-  while (store.compactSlice(3)) {
+  for (base::LoopLimit limit("each slice must advance the compaction");
+       store.compactSlice(3); ++limit) {
   }
   EXPECT_EQ(store.finishedCompactRev(), 10);
   EXPECT_EQ(store.size(), 7U);
@@ -80,10 +84,12 @@ TEST(Slices, LeaveFewChunksAndNoDeletedKeyInTheIndex) {
   store.deleteRange({.key = "1"});
   store.deferRemoval(true);
   ASSERT_FALSE(store.compact(store.put("0", "v")));
-  while (store.compactSlice(300)) {
+  for (base::LoopLimit limit("each slice must advance the compaction");
+       store.compactSlice(300); ++limit) {
   }
   EXPECT_EQ(store.size(), 100U);
-  EXPECT_EQ(store.countIndexed(kAllKeys, 1000), 100U);
+  EXPECT_EQ(store.countIndexed(kAllKeys, 1000), 100U)
+      << "compaction must remove deleted keys from the index, and no others";
   EXPECT_EQ(store.bucket().end().chunk, 1U);
 }
 
@@ -107,7 +113,8 @@ struct ThreeStores {
     const auto found = store.range(kAllKeys, revision);
     Copies::Values values;
     for (const KeyValue& kv : *found) values[kv.key] = std::string(kv.value);
-    ASSERT_EQ(values, copies.at(revision));
+    ASSERT_EQ(values, copies.at(revision))
+        << "compaction must not change what a later revision contains";
   }
 
   void expectSame(std::int64_t revision) const {
@@ -115,7 +122,8 @@ struct ThreeStores {
     ASSERT_EQ(sliced.hashByRev(revision), whole.hashByRev(revision));
     if (revision >= whole.compactRev()) expectReadsOfModel(sliced, revision);
     const Store restarted(sliced.bucket(), sliced.compactRev());
-    ASSERT_EQ(restarted.currentRev(), whole.currentRev());
+    ASSERT_EQ(restarted.currentRev(), whole.currentRev())
+        << "a restart must restore the store's revision";
     const Store& finished = sliced.isCompacting() ? restarted : sliced;
     ASSERT_EQ(finished.bucket().sum(), whole.bucket().sum());
     ASSERT_EQ(finished.bucket().bytes(), whole.bucket().bytes());

@@ -27,7 +27,8 @@ TEST(Hash, MatchesTheHashesRecordedFromEtcd) {
       ASSERT_FALSE(store.compact(std::stoll(first))) << line;
     }
     if (what != "hashkv") continue;
-    EXPECT_EQ(std::to_string(*store.hashByRev(std::stoll(first))), second) << line;
+    EXPECT_EQ(std::to_string(*store.hashByRev(std::stoll(first))), second)
+        << "the hash must cover the same records as etcd's hash: " << line;
     ++compared;
   }
   EXPECT_GT(compared, 10);

@@ -37,7 +37,10 @@ std::vector<std::int64_t> revisions(const std::vector<BucketKey>& changes) {
 TEST(KeyIndex, HasTheLastPutUntilTheKeyIsDeleted) {
   const std::int64_t expected[] = {0, 0, 2, 2, 4, 0, 0, 7, 7, 0, 0};
   for (std::int64_t at = 0; at <= 10; ++at) {
-    EXPECT_EQ(heldAt(index(), at), expected[at]) << "at revision " << at;
+    EXPECT_EQ(heldAt(index(), at), expected[at])
+        << "a read must see the key's last put, unless a deletion follows it, at "
+           "revision "
+        << at;
   }
 }
 
@@ -55,7 +58,10 @@ TEST(KeyIndex, CompactRemovesOnlyChangesThatNoReadNeeds) {
   };
   for (const auto& [at, gone] : table) {
     KeyIndex some = index();
-    EXPECT_EQ(revisions(some.compact(at)), gone) << "at revision " << at;
+    EXPECT_EQ(revisions(some.compact(at)), gone)
+        << "compaction must remove exactly the versions that no read or watch needs, at "
+           "revision "
+        << at;
     EXPECT_EQ(some.isEmpty(), at == 10) << "at revision " << at;
   }
 }
@@ -67,7 +73,8 @@ TEST(KeyIndex, CompactDoesNotAffectReadsFromItsRevisionOn) {
     (void)some.compact(compacted);
     for (std::int64_t at = compacted; at <= 10; ++at) {
       EXPECT_EQ(heldAt(some, at), heldAt(index(), at))
-          << "at revision " << at << ", compacted at " << compacted;
+          << "compaction must keep the version that a read sees at revision " << at
+          << ", compacted at " << compacted;
     }
   }
 }

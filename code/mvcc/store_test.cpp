@@ -27,12 +27,15 @@ std::vector<std::string> pairs(const Store& store, const KeyRange& keys,
 // INV-MVCC-1
 TEST(Store, ReadsAKeyAtAnEarlierRevision) {
   Store store;
-  EXPECT_EQ(store.put("colour", "blue"), 2);
+  EXPECT_EQ(store.put("colour", "blue"), 2)
+      << "each put must raise the store's revision by one";
   EXPECT_EQ(store.put("colour", "red"), 3);
   EXPECT_EQ(store.deleteRange({.key = "colour"}), 1);
 
-  EXPECT_THAT(pairs(store, kAll), IsEmpty());
-  EXPECT_THAT(pairs(store, kAll, 3), ElementsAre("colour=red"));
+  EXPECT_THAT(pairs(store, kAll), IsEmpty())
+      << "a deleted key must not be readable at the current revision";
+  EXPECT_THAT(pairs(store, kAll, 3), ElementsAre("colour=red"))
+      << "a read at a past revision must return the value of that time";
   EXPECT_THAT(pairs(store, kAll, 2), ElementsAre("colour=blue"));
   EXPECT_THAT(pairs(store, kAll, 1), IsEmpty());
 }
@@ -47,7 +50,8 @@ TEST(Store, TracksCreateRevisionAndVersion) {
                                                                     .modRevision = 4,
                                                                     .version = 2,
                                                                     .value = "red",
-                                                                    .lease = 7}));
+                                                                    .lease = 7}))
+      << "a put must keep the key's create revision, and increment its version";
   store.deleteRange({.key = "colour"});
   store.put("colour", "green");
   EXPECT_THAT(*store.range({.key = "colour"}), ElementsAre(KeyValue{.key = "colour",
@@ -62,7 +66,8 @@ TEST(Store, FindsTheKeysOfARange) {
   Store store;
   for (const char* key : {"a", "b", "ba", "c"}) store.put(key, "1");
   EXPECT_THAT(pairs(store, {.key = "b"}), ElementsAre("b=1"));
-  EXPECT_THAT(pairs(store, {.key = "b", .end = "c"}), ElementsAre("b=1", "ba=1"));
+  EXPECT_THAT(pairs(store, {.key = "b", .end = "c"}), ElementsAre("b=1", "ba=1"))
+      << "a range includes its start, and excludes its end";
   EXPECT_THAT(pairs(store, {.key = "b", .end = std::string(1, '\0')}),
               ElementsAre("b=1", "ba=1", "c=1"));
   EXPECT_THAT(pairs(store, {.key = "aa"}), IsEmpty());
@@ -74,20 +79,25 @@ TEST(Store, DeleteRangeUsesOneRevision) {
   Store store;
   for (const char* key : {"a", "b", "c"}) store.put(key, "1");
   EXPECT_EQ(store.deleteRange({.key = "a", .end = "c"}), 2);
-  EXPECT_EQ(store.currentRev(), 5);
+  EXPECT_EQ(store.currentRev(), 5)
+      << "all deletions of one request must share one revision";
   EXPECT_EQ(store.deleteRange({.key = "a", .end = "c"}), 0);
-  EXPECT_EQ(store.currentRev(), 5) << "nothing has changed";
+  EXPECT_EQ(store.currentRev(), 5)
+      << "a deletion that finds no key must not raise the revision";
 }
 
 TEST(Store, RejectsCompactedAndFutureRevisions) {
   Store store;
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
-  EXPECT_EQ(store.compact(5).message(), "mvcc: required revision is a future revision");
+  EXPECT_EQ(store.compact(5).message(), "mvcc: required revision is a future revision")
+      << "a compaction at a future revision must be rejected";
   EXPECT_FALSE(store.compact(3));
   EXPECT_EQ(store.compact(3), Errc::Compacted) << "revision 3 is already compacted";
   EXPECT_EQ(store.range(kAll, 2).error().message(),
-            "mvcc: required revision has been compacted");
-  EXPECT_EQ(store.range(kAll, 5).error(), Errc::FutureRev);
+            "mvcc: required revision has been compacted")
+      << "a read below the compaction revision must be rejected";
+  EXPECT_EQ(store.range(kAll, 5).error(), Errc::FutureRev)
+      << "a read at a future revision must be rejected";
   EXPECT_THAT(pairs(store, kAll, 3), ElementsAre("a=2"))
       << "the compaction revision itself stays readable";
 }

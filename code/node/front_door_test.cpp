@@ -92,6 +92,7 @@ TEST_F(FrontDoor, ProposalsGoToPropcAndEverythingElseToRecvc) {
     const bool byPropc = csp::select(csp::recv(doors.propc, [] { return true; }),
                                      csp::recv(doors.recvc, [] { return false; }));
     EXPECT_EQ(byPropc, type == MessageType::MsgProp)
+        << "only proposals may use propc, and all other messages recvc: "
         << raftpb::name(type) << " went to " << (byPropc ? "propc" : "recvc");
   }
   EXPECT_EQ(answer.get(), Error());
@@ -249,7 +250,8 @@ TEST_F(FrontDoor, AnswersAProposerThatHasWalkedAwayWithoutWaiting) {
 TEST_F(FrontDoor, TheResultChannelHasRoomForOneVerdict) {
   const Answer verdict = propose(forever);
   const Proposal taken = takeProposal();
-  EXPECT_EQ(taken.result.capacity(), 1u);
+  ASSERT_EQ(taken.result.capacity(), 1u)
+      << "a proposal needs a result channel that can buffer its verdict";
   taken.result.send({});
   EXPECT_EQ(verdict.get(), Error());
 }
@@ -331,7 +333,9 @@ TEST_F(FrontDoor, WithWaitNilComesFromTheVerdictNotFromTheHandOff) {
 TEST_F(FrontDoor, WithoutWaitNilSaysOnlyThatTheLoopHasIt) {
   const Answer answer = step(forever, proposal("color=blue"));
   const Proposal taken = takeProposal();
-  EXPECT_EQ(answer.get(), Error());  // before anything was done with it
+  ASSERT_TRUE(returned(answer)) << "without `wait`, the call must return after the "
+                                   "hand-off, and not wait for a verdict";
+  EXPECT_EQ(answer.get(), Error());
 }
 
 // A verdict may be ready and the node stopped at the same time. Then either is the

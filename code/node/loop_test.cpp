@@ -63,7 +63,8 @@ class LoopTurn : public testing::Test {
 // INV-RUN_LOOP-3
 TEST_F(LoopTurn, PropcIsNilUntilThereIsALeader) {
   loop.openDoors();
-  EXPECT_FALSE(loop.propc);
+  EXPECT_FALSE(loop.propc)
+      << "the event loop must not accept proposals while there is no leader";
 
   loop.step({.type = MessageType::MsgHup});
   loop.openDoors();

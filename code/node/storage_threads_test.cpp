@@ -164,7 +164,8 @@ TEST(StorageThreads, WhoForgetsThatItAskedHasAskedNobody) {
     disk.cutThePower();
   }
   EXPECT_EQ(disk.storage->initialState().hardState, raft::HardState());
-  EXPECT_EQ(sent.count(MessageType::MsgVote), 0u);
+  EXPECT_EQ(sent.count(MessageType::MsgVote), 0u)
+      << "a candidate must not request votes before its new term is on disk";
 }
 
 // INV-ASYNC_STORAGE-4

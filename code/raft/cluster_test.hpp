@@ -16,6 +16,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/memory_storage.hpp"
 #include "raft/raft.hpp"
 
@@ -24,6 +25,11 @@ namespace raft::test {
 using raftpb::Entry;
 using raftpb::Message;
 using raftpb::MessageType;
+
+// Why the loops of these tests must end.
+inline constexpr auto kMessagesEnd = "the nodes must not exchange messages forever";
+inline constexpr auto kReadiesEnd =
+    "a node must stop reporting work that the application has done";
 
 inline Entry entry(Term term, Index index, std::string data = "") {
   return {.term = term, .index = index, .data = data};
@@ -63,8 +69,10 @@ struct Machine {
   // goes to others. What a kept promise brings about is done as well.
   std::vector<Message> write() {
     std::vector<Message> out;
-    while (!raft.msgs().empty() || !raft.msgsAfterAppend().empty() ||
-           raft.raftLog().hasNextUnstableEnts()) {
+    for (base::LoopLimit limit(kReadiesEnd);
+         !raft.msgs().empty() || !raft.msgsAfterAppend().empty() ||
+         raft.raftLog().hasNextUnstableEnts();
+         ++limit) {
       const auto entries = raft.raftLog().nextUnstableEnts();
       raft.raftLog().acceptUnstable();
       if (!entries.empty()) {
@@ -105,8 +113,27 @@ inline std::vector<Term> terms(Raft& raft) {
   return found;
 }
 
+// Receives the events of one Cluster, so that a page can play a failed test.
+class ClusterObserver {
+ public:
+  virtual ~ClusterObserver() = default;
+
+  virtual void started(Raft&) {}            // for the first time, or after a crash
+  virtual void injected(const Message&) {}  // by the test, into the network
+  virtual void requested(NodeId, const Message&) {}          // before the node's step
+  virtual void arriving(const Message&, bool /*isLost*/) {}  // before the node's step
+  virtual void wrote(NodeId, const std::vector<Message>& /*sent*/) {}
+  virtual void isolated(NodeId) {}
+  virtual void healed() {}
+};
+
 class Cluster {
  public:
+  // Creates the observer of each new cluster.
+  static inline std::unique_ptr<ClusterObserver> (*makeObserver)() = [] {
+    return std::make_unique<ClusterObserver>();
+  };
+
   // Nodes 1 … n with empty logs.
   explicit Cluster(int size, Config config = {}) : Cluster(config, logs(size)) {}
 
@@ -120,6 +147,7 @@ class Cluster {
       const HardState state{.term = log.empty() ? 0 : log.back()};
       machines_.emplace(
           id, std::make_unique<Machine>(named(id), disk(voters, logOf(log), state)));
+      observer_->started((*this)[id]);
     }
   }
 
@@ -128,11 +156,16 @@ class Cluster {
 
   // Steps these messages and everything that follows from them.
   void send(std::vector<Message> messages) {
-    for (Message& m : messages) waiting_.push_back(std::move(m));
-    while (!waiting_.empty()) {
+    for (Message& m : messages) {
+      observer_->injected(m);
+      waiting_.push_back(std::move(m));
+    }
+    for (base::LoopLimit limit(kMessagesEnd); !waiting_.empty(); ++limit) {
       Message m = std::move(waiting_.front());
       waiting_.pop_front();
-      if (!machines_.contains(m.to) || lost(m)) continue;
+      const bool isLost = !machines_.contains(m.to) || lost(m);
+      observer_->arriving(m, isLost);
+      if (isLost) continue;
       std::ignore = (*this)[m.to].step(m);
       collect(m.to);
     }
@@ -144,6 +177,11 @@ class Cluster {
   Error propose(NodeId id, std::string data) {
     Message m{.type = MessageType::MsgProp, .to = id, .from = id};
     m.entries.push_back({.data = data});
+    return request(id, std::move(m));
+  }
+  // Steps a request of the node's own application, and delivers all resulting messages.
+  Error request(NodeId id, Message m) {
+    observer_->requested(id, m);
     const Error verdict = (*this)[id].step(std::move(m));
     settle();
     return verdict;
@@ -159,16 +197,21 @@ class Cluster {
     cut_.insert({b, a});
   }
   void isolate(NodeId id) {
+    observer_->isolated(id);
     for (const auto& [other, unused] : machines_) {
       if (other != id) cut(id, other);
     }
   }
   void ignore(MessageType type) { ignored_.insert(type); }
   void heal() {
+    observer_->healed();
     cut_.clear();
     ignored_.clear();
   }
-  void crashAndRestart(NodeId id) { machine(id).restart(named(id)); }
+  void crashAndRestart(NodeId id) {
+    machine(id).restart(named(id));
+    observer_->started((*this)[id]);
+  }
 
   std::vector<Message> seen;                  // everything that was delivered, in order
   std::function<bool(const Message&)> drops;  // if set: loses what it says yes to
@@ -189,7 +232,9 @@ class Cluster {
     return false;
   }
   void collect(NodeId id) {
-    for (Message& m : machine(id).write()) waiting_.push_back(std::move(m));
+    std::vector<Message> sent = machine(id).write();
+    observer_->wrote(id, sent);
+    for (Message& m : sent) waiting_.push_back(std::move(m));
   }
 
   Config config_;
@@ -197,6 +242,7 @@ class Cluster {
   std::deque<Message> waiting_;
   std::set<std::pair<NodeId, NodeId>> cut_;
   std::set<MessageType> ignored_;
+  std::unique_ptr<ClusterObserver> observer_ = makeObserver();
 };
 
 // How far a node knows its log to be committed.

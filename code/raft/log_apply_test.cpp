@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/log.hpp"
 #include "raft/log_test.hpp"
 
@@ -160,7 +161,8 @@ TEST(RaftLogApply, HandsOutEachCommittedEntryOnce) {
       log.commitTo(10);
 
       Entries handedOut;
-      while (log.hasNextCommittedEnts(true)) {
+      for (base::LoopLimit pages("the log must hand out each committed entry only once");
+           log.hasNextCommittedEnts(true); ++pages) {
         const Entries next = log.nextCommittedEnts(true);
         ASSERT_FALSE(next.empty());
         const std::uint64_t size = raftpb::entriesSize(next);

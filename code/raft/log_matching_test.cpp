@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "base/random.hpp"
 #include "base/rounds_test.hpp"
 #include "raft/cluster_test.hpp"
@@ -113,7 +114,7 @@ class Storm {
   }
   void deliverAll() {
     for (NodeId id = 1; id <= kNodes; ++id) write(id);
-    while (!network_.empty()) {
+    for (base::LoopLimit limit(kMessagesEnd); !network_.empty(); ++limit) {
       const NodeId to = network_.front().to;
       deliver(0, false);
       write(to);

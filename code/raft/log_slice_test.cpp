@@ -92,7 +92,8 @@ TEST(RaftLogSlice, LeavesNoGapAtTheBorder) {
   written[2].data = std::string(100, 'x');
   RaftLog log(std::make_shared<TestStorage>(EntryId(), written), silent());
   log.append(ascending(4, 6));
-  EXPECT_EQ(*log.slice(1, 6, 50), ascending(1, 3)) << "entry 3 is too large, 4 is not";
+  EXPECT_EQ(*log.slice(1, 6, 50), ascending(1, 3))
+      << "the slice must end before the oversized entry 3, and not skip to entry 4";
 }
 
 TEST(RaftLogSlice, TakesMoreFromAStorageThanTheLimit) {

@@ -195,7 +195,8 @@ TEST(RaftLog, IsNotShortenedByAnOldMessage) {
   RaftLog log = threeUnstable();
   EXPECT_EQ(log.maybeAppend({.term = 3, .prev = {}, .entries = entriesAt(1, {1, 2})}, 0),
             2u);
-  EXPECT_EQ(log.lastIndex(), 3u);
+  EXPECT_EQ(log.lastIndex(), 3u)
+      << "a delayed MsgApp without a conflict must not delete later entries";
 }
 
 TEST(RaftLog, IsRepairedByANewLeader) {

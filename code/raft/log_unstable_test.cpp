@@ -185,7 +185,8 @@ TEST(Unstable, BelievesOnlyAReportOnTheVeryEntry) {
   Unstable unstable = unstableOf(entriesAt(1, {1, 1}), 2, nullptr, log.logger());
   append(unstable, entriesAt(2, {3}));
   unstable.stableTo({.term = 1, .index = 2});
-  EXPECT_EQ(unstable.offset(), 1u);
+  EXPECT_EQ(unstable.offset(), 1u)
+      << "the write of a replaced entry must not mark its replacement as stable";
   EXPECT_EQ(next(unstable), entriesAt(2, {3}));
 
   unstable.acceptInProgress();

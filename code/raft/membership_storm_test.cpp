@@ -132,7 +132,8 @@ std::string blow(std::uint64_t seed, const Config& usual = {}) {
 // INV-MEMBERSHIP-1
 TEST(MembershipStorm, AppliedEntriesAndLeadersNeverConflict) {
   for (std::uint64_t seed = 1; seed <= base::rounds(150u); ++seed) {
-    EXPECT_EQ(blow(seed), "") << "seed " << seed;
+    ASSERT_EQ(blow(seed), "") << "membership changes must preserve Raft's safety: seed "
+                              << seed;
   }
 }
 

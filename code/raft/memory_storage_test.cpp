@@ -85,7 +85,8 @@ TEST(MemoryStorage, GivesEntriesWithinTheLimit) {
 TEST(MemoryStorage, KnowsTheTermOfTheEntryBeforeTheFirst) {
   MemoryStorage storage = fourToSix();
   EXPECT_EQ(storage.term(2).error(), Errc::Compacted);
-  EXPECT_EQ(storage.term(3), Result<Term>(3)) << "from the snapshot";
+  EXPECT_EQ(storage.term(3), Result<Term>(3))
+      << "the term of the snapshot's last entry must stay available for log matching";
   EXPECT_EQ(storage.term(4), Result<Term>(4));
   EXPECT_EQ(storage.term(6), Result<Term>(6));
   EXPECT_EQ(storage.term(7).error(), Errc::Unavailable);
@@ -93,7 +94,8 @@ TEST(MemoryStorage, KnowsTheTermOfTheEntryBeforeTheFirst) {
 
   EXPECT_EQ(storage.compact(5), Error());
   EXPECT_EQ(storage.term(4).error(), Errc::Compacted);
-  EXPECT_EQ(storage.term(5), Result<Term>(5)) << "from the compaction";
+  EXPECT_EQ(storage.term(5), Result<Term>(5))
+      << "the term of the last compacted entry must stay available";
   EXPECT_EQ(storage.term(6), Result<Term>(6));
 }
 
@@ -156,7 +158,7 @@ TEST(MemoryStorage, MakesASnapshotAtAnEntry) {
   EXPECT_EQ(*made, (Snapshot{"state", {three, 5, 5}}));
   EXPECT_EQ(*storage.snapshot(), *made);
   EXPECT_EQ(storage.initialState().confState, three);
-  EXPECT_EQ(storage.firstIndex(), 4u) << "a snapshot compacts nothing by itself";
+  EXPECT_EQ(storage.firstIndex(), 4u) << "creating a snapshot must not compact the log";
 
   EXPECT_EQ(storage.createSnapshot(6, std::nullopt, "later")->metadata.confState, three)
       << "the members are those of before";

@@ -209,7 +209,8 @@ TEST(Append, AnAcknowledgementWaitsForTheDisk) {
   m.from = 1;
   m.term = 2;
   std::ignore = follower.raft.step(m);
-  EXPECT_THAT(follower.raft.msgs(), IsEmpty()) << "nothing of this may be said yet";
+  EXPECT_THAT(follower.raft.msgs(), IsEmpty())
+      << "a follower must not acknowledge entries before they are on disk";
   ASSERT_THAT(follower.raft.msgsAfterAppend(), SizeIs(1));
   EXPECT_EQ(follower.raft.msgsAfterAppend()[0].index, 3u);
   EXPECT_EQ(follower.machine.storage->lastIndex(), 1u);

@@ -72,7 +72,8 @@ TEST(CheckQuorum, ResponsesBeforeTheLastCheckDoNotCount) {
   tick(p.raft, 2 * kElectionTick - 1);
   EXPECT_EQ(p.raft.state(), StateLeader);
   p.raft.tick();
-  EXPECT_EQ(p.raft.state(), StateFollower);
+  EXPECT_EQ(p.raft.state(), StateFollower)
+      << "a leader must step down if no quorum has responded since its last check";
 }
 
 TEST(CheckQuorum, LearnerResponsesDoNotCount) {
@@ -164,7 +165,8 @@ TEST(CheckQuorum, WithoutPreVoteARejoiningNodeDeposesTheLeader) {
   EXPECT_EQ(cluster[1].state(), StateLeader) << "node 3's vote requests are ignored";
   cluster.beat(1);
   EXPECT_EQ(cluster[1].state(), StateFollower)
-      << "node 3's response has a higher term and deposes the leader";
+      << "node 3 must answer a stale heartbeat, so that its higher term deposes the "
+         "leader";
   EXPECT_EQ(cluster[1].term(), 4u);
   cluster.campaign(3);
   EXPECT_EQ(cluster[3].state(), StateLeader);

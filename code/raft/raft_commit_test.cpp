@@ -60,7 +60,10 @@ TEST(RaftCommit, CountsTheMajorityAndItsOwnTermOnly) {
     for (NodeId other = 2; other <= 5; ++other) {
       cluster.send({ack(other, 1, cluster[1].term(), c.others[other - 2])});
     }
-    EXPECT_EQ(committed(cluster, 1), c.commit) << testing::PrintToString(c.log);
+    EXPECT_EQ(committed(cluster, 1), c.commit)
+        << "a leader commits exactly when a majority has an entry of its own term; the "
+           "acknowledged indexes are "
+        << testing::PrintToString(c.others);
   }
 }
 
@@ -70,11 +73,13 @@ TEST(RaftCommit, AnEntryIsCommittedWhenAMajorityHasWrittenIt) {
   cluster.campaign(1);
   cluster.isolate(1);
   EXPECT_EQ(cluster.propose(1, "a"), Error());
-  EXPECT_EQ(committed(cluster, 1), 1u);  // the empty entry: "a" is on one disk of three
+  EXPECT_EQ(committed(cluster, 1), 1u)
+      << "an entry that is on one disk of three must not commit";
 
   cluster.heal();
   cluster.beat(1);
-  EXPECT_EQ(committed(cluster, 1), 2u);
+  EXPECT_EQ(committed(cluster, 1), 2u)
+      << "an entry of the leader's term must commit once a majority has it";
 }
 
 // INV-COMMIT-2
@@ -102,7 +107,9 @@ TEST(RaftCommit, ALeaderOpensItsTermWithAnEmptyEntry) {
       << "without an entry of its own term, the leader cannot commit the earlier entries";
   EXPECT_TRUE(cluster[1].raftLog().allEntries().back().data.empty());
   // With it, everything below is committed, too. Nobody had to propose.
-  for (NodeId id = 1; id <= 3; ++id) EXPECT_EQ(committed(cluster, id), 3u);
+  for (NodeId id = 1; id <= 3; ++id)
+    EXPECT_EQ(committed(cluster, id), 3u)
+        << "committing the empty entry must commit all earlier entries on node " << id;
 }
 
 // ---- Figure 8 ----
@@ -111,17 +118,15 @@ TEST(RaftCommit, ALeaderOpensItsTermWithAnEmptyEntry) {
 // brought its entry of term 2 to a majority. What it does then is the test.
 class Figure8 : public testing::Test {
  protected:
-  Figure8() : cluster({.maxSizePerMsg = 0}, {{1, 2}, {1, 2}, {1}, {1}, {1, 3}}) {
+  Figure8() : cluster({.maxSizePerMsg = 0}, {{1, 2}, {1}, {1}, {1}, {1, 3}}) {
     for (NodeId id = 1; id <= 5; ++id) writeTerm(id, 3);
     cluster.isolate(5);
-    // S3 gets the old entry and S2 says that it has it. The empty one of term 4 gets
-    // nowhere.
+    // S2 and S3 receive the old entry, but no follower receives the entry of term 4.
     cluster.drops = [this](const Message& m) {
       if (m.type != MessageType::MsgApp) return false;
-      return m.to != 3 || cluster[3].raftLog().lastIndex() == 2;
+      return m.to > 3 || cluster[m.to].raftLog().lastIndex() == 2;
     };
     cluster.campaign(1);
-    cluster.send({ack(2, 1, 4, 2)});
   }
   void writeTerm(NodeId id, Term term) {
     cluster.machine(id).storage->setHardState({.term = term});
@@ -141,6 +146,11 @@ TEST_F(Figure8, AnOldEntryIsOnAMajorityAndNotCommitted) {
   EXPECT_THAT(terms(cluster[1]), ElementsAre(1, 2, 4));
   EXPECT_THAT(terms(cluster[2]), ElementsAre(1, 2));
   EXPECT_THAT(terms(cluster[3]), ElementsAre(1, 2));
+
+  // S5 overwrites the entry on S2 and S3, while the partitioned S1 keeps its commit
+  // index.
+  cluster.drops = nullptr;
+  theOldLeaderGoesAndS5Returns();
   EXPECT_EQ(committed(cluster, 1), 0u)
       << "the leader of term 4 committed an entry of an earlier term by counting its "
          "replicas, although a later leader can still overwrite that entry";
@@ -171,7 +181,9 @@ TEST(RaftCommit, TheLeaderTellsEverybodyAtOnce) {
   Cluster cluster(3);
   cluster.campaign(1);
   EXPECT_EQ(cluster.propose(1, "a"), Error());
-  for (NodeId id = 1; id <= 3; ++id) EXPECT_EQ(committed(cluster, id), 2u);
+  for (NodeId id = 1; id <= 3; ++id)
+    EXPECT_EQ(committed(cluster, id), 2u)
+        << "the leader must send a new commit index at once to node " << id;
 }
 
 TEST(RaftCommit, AFollowerCommitsNoMoreThanItsLogIsKnownToEqual) {
@@ -184,7 +196,8 @@ TEST(RaftCommit, AFollowerCommitsNoMoreThanItsLogIsKnownToEqual) {
                            .index = 1,
                            .commit = 9}),
             Error());
-  EXPECT_EQ(follower.raftLog().committed(), 1u);  // 2 and 3 may be replaced yet
+  EXPECT_EQ(follower.raftLog().committed(), 1u)
+      << "a follower may commit only as far as its log is known to match the leader's";
 }
 
 // An empty entry and a proposal, to two followers: four MsgApps carry them, and four more
@@ -213,7 +226,8 @@ TEST(RaftCommit, AFollowerThatComesLateIsTold) {
 
   cluster.drops = nullptr;
   cluster.send(late);
-  EXPECT_EQ(committed(cluster, 3), 2u);
+  EXPECT_EQ(committed(cluster, 3), 2u)
+      << "a follower that acknowledges late must still be sent the commit index";
 }
 
 // The message that told follower 3 of the commit was lost. A heartbeat could tell it only
@@ -233,7 +247,8 @@ TEST(RaftCommit, AFollowerIsToldOnceMoreIfALaterHeartbeatToldItLess) {
 
   cluster.drops = nullptr;
   cluster.send(answers);
-  EXPECT_EQ(committed(cluster, 3), 2u);
+  EXPECT_EQ(committed(cluster, 3), 2u)
+      << "the leader must resend a commit index that a heartbeat could not carry";
 }
 
 TEST(RaftCommit, CommitNeverGoesBack) {
@@ -243,7 +258,7 @@ TEST(RaftCommit, CommitNeverGoesBack) {
   const Index before = committed(cluster, 2);
   EXPECT_EQ(cluster[2].step({.type = MessageType::MsgHeartbeat, .from = 1, .term = 1}),
             Error());
-  EXPECT_EQ(committed(cluster, 2), before);
+  EXPECT_EQ(committed(cluster, 2), before) << "a node's commit index must never decrease";
 }
 
 TEST(RaftCommit, ANewLeaderCommitsWhatTheOldOneCouldNot) {
@@ -294,7 +309,9 @@ TEST(RaftCommit, NothingCommittedIsEverAnotherEntry) {
         for (const raftpb::Entry& e : cluster[node].raftLog().allEntries()) {
           if (e.index > committed(cluster, node)) break;
           const auto [known, isNew] = decided.emplace(e.index, e);
-          ASSERT_EQ(known->second, e) << "seed " << seed << ", step " << step;
+          ASSERT_EQ(known->second, e)
+              << "two nodes committed different entries at the same index: seed " << seed
+              << ", step " << step;
         }
       }
     }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/votes_test.hpp"
 
 namespace raft {
@@ -239,7 +240,10 @@ TEST(Election, DuellingCandidatesAreDecidedByWhoIsHeard) {
   EXPECT_EQ(cluster[3].state(), StateCandidate);
   cluster.heal();
   const Term before = cluster[1].term();
-  while (cluster[3].term() <= before) cluster.campaign(3);
+  for (base::LoopLimit limit("each campaign must increment the term");
+       cluster[3].term() <= before; ++limit) {
+    cluster.campaign(3);
+  }
   EXPECT_EQ(cluster[1].state(), StateFollower) << "deposed by a higher term";
   EXPECT_EQ(cluster[3].state(), StateFollower) << "refused by 1 and 2";
 }
@@ -317,7 +321,8 @@ TEST(Election, ItsOwnVoteOfAnEarlierTermIsWorthNothing) {
   step(p, hup(1));  // term 2, before the vote of term 1 was written
   ASSERT_EQ(late.size(), 1u);
   step(p, late[0]);
-  EXPECT_TRUE(votesOf(p.raft).empty());
+  EXPECT_TRUE(votesOf(p.raft).empty())
+      << "a candidate must not count a vote from an earlier term";
   p.write();
   EXPECT_EQ(votesOf(p.raft), (std::map<NodeId, bool>{{1, true}}));
 }

@@ -158,12 +158,14 @@ TEST(Append, HintsNeverSkipTheLastMatchingEntry) {
     Message answer = follower.step(probe).at(0);
     std::size_t refusals = 0;
     for (; answer.reject; ++refusals) {
-      ASSERT_LE(refusals, leaderTerms.size());
+      ASSERT_LE(refusals, leaderTerms.size())
+          << "each rejection must skip at least one of the leader's terms";
       probe = pick(leader.step(answer), MessageType::MsgApp, 2).at(0);
       answer = follower.step(probe).at(0);
     }
     const Index meet = std::min<Index>(history.meet, history.leader.size());
-    EXPECT_EQ(probe.index, meet) << "the logs are equal up to " << meet;
+    ASSERT_EQ(probe.index, meet)
+        << "the rejection hints must lead to the last entry that both logs share";
 
     // From that index on, the follower replaces its entries with the leader's.
     for (const Message& more : pick(leader.step(answer), MessageType::MsgApp, 2)) {

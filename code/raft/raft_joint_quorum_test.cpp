@@ -42,7 +42,8 @@ TEST(Joint, ALeaderIsElectedByBothHalves) {
   for (const NodeId id : {NodeId{4}, NodeId{5}}) {
     std::ignore = app.node->step(voteAnswer(id, 1, 1, true));
   }
-  EXPECT_EQ(app.node->lead(), kNone);
+  EXPECT_EQ(app.node->lead(), kNone)
+      << "a candidate also needs a majority of the outgoing voters";
   std::ignore = app.node->step(voteAnswer(3, 1, 1, true));
   EXPECT_EQ(app.node->lead(), 1U);
 }

@@ -84,7 +84,8 @@ TEST(Joint, EmptyChangeWithATransitionDoesNotLeave) {
     const Index first = app.storage->lastIndex() + 1;
     propose(app, {}, transition);
     agree(app, {2, 4});
-    EXPECT_EQ(kinds(app, first), (Kinds{"empty"}));
+    EXPECT_EQ(kinds(app, first), (Kinds{"empty"}))
+        << "in a joint configuration, an empty change with a transition must be dropped";
     EXPECT_EQ(members(app), "voters=(1 4 5)&&(1 2 3)");
   }
 }
@@ -209,7 +210,7 @@ TEST(Joint, DemotedVoterCountsUntilTheJointConfigIsLeft) {
   std::ignore = app.node->propose("a");
   agree(app, {3, 4});
   EXPECT_TRUE(isApplied(app, "a"))
-      << "1 and 3 are an outgoing majority, and 1 and 4 an incoming majority";
+      << "the demoted node 3 must still count toward the outgoing majority";
 
   proposeWayOut(app);
   agree(app, {3, 4});

@@ -69,7 +69,8 @@ TEST(Membership, PendingIndexIsTheChangesOwnIndexInABatch) {
   ASSERT_EQ(app.applied.back().data, "a");
   EXPECT_EQ(app.node->proposeConfChange(add(5)), Error());
   app.settle();
-  EXPECT_EQ(kinds(app, 7), (std::vector<std::string>{"empty"}));
+  EXPECT_EQ(kinds(app, 7), (std::vector<std::string>{"empty"}))
+      << "a second membership change must be dropped until the first is applied";
 }
 
 // The new leader's log may contain a change that another node has already applied.
@@ -119,7 +120,8 @@ TEST(Membership, NodeDoesNotCampaignWithAnUnappliedChange) {
   app.settle();
   std::ignore = app.node->step(append({.term = 1, .index = 1}, entryOf(add(5)), 1));
   std::ignore = app.node->campaign();
-  EXPECT_EQ(app.node->term(), 1U);
+  EXPECT_EQ(app.node->term(), 1U)
+      << "a node must not campaign while a committed membership change is unapplied";
 
   app.settle();
   EXPECT_EQ(members(app), "voters=(1 2 3 4)");
@@ -294,7 +296,8 @@ TEST(Membership, RemovingAVoterCanCommitPendingEntries) {
   std::ignore = app.node->step(acknowledges(2, removal));
   app.settle();
   EXPECT_EQ(members(app), "voters=(1)");
-  EXPECT_EQ(app.applied.back().data, "hello") << "node 2 has not acknowledged it";
+  EXPECT_EQ(app.applied.back().data, "hello")
+      << "removing node 2 shrinks the quorum, so the pending entry must commit";
 }
 
 // The removed leader commits its pending entries, but does not count towards the quorum.

@@ -6,6 +6,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
+
 namespace {
 
 using base::Errc;
@@ -39,7 +41,10 @@ Ready turn(RawNode& node) {
 }
 
 void settle(RawNode& node) {
-  while (node.hasReady()) turn(node);
+  for (base::LoopLimit limit("a node must not report the same work forever");
+       node.hasReady(); ++limit) {
+    turn(node);
+  }
 }
 
 // A leader with nothing left to do: term 1, its empty entry applied.
@@ -109,7 +114,8 @@ TEST(RaftOfOne, CommitsOnlyWhatAnAdvancedReadyHeld) {
 
   // "b" arrives while "a" is being written. It is appended, and waits for its own Ready.
   EXPECT_EQ(node.step(proposal("b")), Error());
-  EXPECT_EQ(node.status().hardState.commit, 1u);
+  EXPECT_EQ(node.status().hardState.commit, 1u)
+      << "an entry must not commit before it is on disk";
   node.advance(first);
   EXPECT_EQ(node.status().hardState.commit, 2u);
 

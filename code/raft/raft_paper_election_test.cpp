@@ -4,6 +4,7 @@
 #include <set>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/votes_test.hpp"
 
 namespace raft {
@@ -187,6 +188,7 @@ void timeoutsAreRandomized(StateType state) {
     do {
       p.raft.tick();
       ++ticks;
+      ASSERT_LT(ticks, 1000) << "a node must request votes after its election timeout";
     } while (p.write().empty());
     timeouts.insert(ticks);
   }
@@ -212,7 +214,8 @@ void timeoutsRarelyConflict(StateType state) {
   for (int round = 0; round < 1000; ++round) {
     for (const auto& p : peers) newRound(*p, state);
     int first = 0;
-    while (first == 0) {
+    for (base::LoopLimit limit("a node must request votes after its election timeout");
+         first == 0; ++limit) {
       for (const auto& p : peers) {
         p->raft.tick();
         if (!p->write().empty()) ++first;

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/replication_test.hpp"
 
 namespace raft::test {
@@ -17,7 +18,10 @@ using Terms = std::vector<Term>;
 // Node 1 campaigns until it leads in this term; before that nobody hears it.
 void electInTerm(Cluster& cluster, Term term) {
   cluster.isolate(1);
-  while (cluster[1].term() + 1 < term) cluster.campaign(1);
+  for (base::LoopLimit limit("each campaign must increment the term");
+       cluster[1].term() + 1 < term; ++limit) {
+    cluster.campaign(1);
+  }
   cluster.heal();
   cluster.campaign(1);
   ASSERT_EQ(cluster[1].state(), StateType::StateLeader);

@@ -65,8 +65,10 @@ TEST(PreVote, RequestChangesNeitherTermNorVote) {
   EXPECT_EQ(p.raft.state(), StatePreCandidate);
   EXPECT_EQ(p.write(),
             (std::vector<Message>{preVoteRequest(1, 2, 5, {.term = 4, .index = 2}),
-                                  preVoteRequest(1, 3, 5, {.term = 4, .index = 2})}));
-  EXPECT_EQ(p.raft.hardState(), before);
+                                  preVoteRequest(1, 3, 5, {.term = 4, .index = 2})}))
+      << "a pre-candidate in term 4 must request pre-votes for term 5";
+  EXPECT_EQ(p.raft.hardState(), before)
+      << "a pre-election must change neither the term nor the vote";
 }
 
 // INV-PREVOTE-1

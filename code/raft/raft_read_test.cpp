@@ -60,7 +60,7 @@ TEST(Read, ALeaderThatWasReplacedAnswersNoRead) {
 
   ask(cluster, 1, "x");
   EXPECT_EQ(answers(cluster, 1), "")
-      << "the old leader cannot get a quorum to confirm the read";
+      << "a deposed leader must not serve a read, because no quorum confirms it";
   cluster.heal();
   cluster.beat(2);
   cluster.beat(1);
@@ -123,7 +123,7 @@ TEST(Read, ANewLeaderWaitsForTheFirstCommitOfItsTerm) {
   ask(cluster, 2, "x");
   cluster.beat(2);
   EXPECT_EQ(answers(cluster, 2), "")
-      << "the leader has not committed an entry in its term";
+      << "a new leader must not serve a read before it commits an entry of its term";
 
   cluster.heal();
   cluster.drops = nullptr;

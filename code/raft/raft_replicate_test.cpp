@@ -308,9 +308,12 @@ TEST(Replicate, AHeartbeatTellsOfNoCommitBeyondTheMatch) {
   const auto commitTo = [&](NodeId id) {
     return pick(beats, MessageType::MsgHeartbeat, id).at(0).commit;
   };
-  EXPECT_EQ(commitTo(2), 2u) << "it has acknowledged 2";
-  EXPECT_EQ(commitTo(3), 4u) << "it has acknowledged more than is committed";
-  EXPECT_EQ(commitTo(5), 0u) << "nothing is known of its log";
+  EXPECT_EQ(commitTo(2), 2u)
+      << "a heartbeat's commit index must stop at the follower's match index";
+  EXPECT_EQ(commitTo(3), 4u)
+      << "a heartbeat must carry the commit index to an up-to-date follower";
+  EXPECT_EQ(commitTo(5), 0u)
+      << "a follower whose log is unknown must not be told to commit";
   for (const Message& m : beats) {
     EXPECT_EQ(m.index, 0u);
     EXPECT_EQ(m.logTerm, 0u);

@@ -186,7 +186,8 @@ TEST(RestoreSnapshot, CompletesEvenIfTheTermChangesDuringTheWrite) {
   app.write(rd);
   std::ignore = app.node->step({.type = MsgHeartbeat, .to = 2, .from = 1, .term = 8});
   app.node->advance(rd);
-  EXPECT_EQ(app.node->status().applied, 11u);
+  EXPECT_EQ(app.node->status().applied, 11u)
+      << "a written snapshot must count as applied, even after a term change";
   std::ignore = app.node->campaign();
   EXPECT_EQ(app.node->term(), 9u) << "a completed snapshot must not block the campaign";
 }

@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/replication_test.hpp"
 
 namespace raft::test {
@@ -95,7 +96,7 @@ TEST_F(SnapshotSender, ResumesOnAnyAckThatConnectsToItsLog) {
   EXPECT_EQ(appends(leader.acked(2)), "") << "entry 3 is compacted";
   EXPECT_EQ(follower().state(), State::StateSnapshot);
   EXPECT_EQ(appends(leader.acked(3)), "4-5")
-      << "index 3 precedes the snapshot, but the leader has all later entries";
+      << "replication must resume at index 4, because the leader still has that entry";
   EXPECT_EQ(follower().state(), State::StateReplicate);
 }
 
@@ -117,7 +118,8 @@ TEST_F(SnapshotSender, ResendsTheSnapshotAfterAFailureReport) {
   needsASnapshot();
   EXPECT_THAT(reported(true), IsEmpty())
       << "the leader waits before it resends the snapshot";
-  EXPECT_EQ(toString(follower()), "StateProbe match=0 next=1 paused");
+  EXPECT_EQ(toString(follower()), "StateProbe match=0 next=1 paused")
+      << "after a failed snapshot, the leader must not assume that the follower has it";
   EXPECT_THAT(pick(leader.propose(), MsgSnap, 2), IsEmpty());
   EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1));
 }
@@ -143,10 +145,14 @@ TEST(SnapshotToTheSilent, IsNotSentUntilTheFollowerResponds) {
   leader.unreachable();
   ASSERT_TRUE(leader.machine.storage->createSnapshot(last, std::nullopt, "the state"));
   ASSERT_FALSE(leader.machine.storage->compact(last));
-  while (leader.of(2).recentActive()) leader.raft.tick();
+  for (base::LoopLimit limit("a leader must mark a silent follower as inactive");
+       leader.of(2).recentActive(); ++limit) {
+    leader.raft.tick();
+  }
   leader.machine.write();
 
-  EXPECT_THAT(pick(leader.propose(), MsgSnap, 2), IsEmpty());
+  EXPECT_THAT(pick(leader.propose(), MsgSnap, 2), IsEmpty())
+      << "a leader must not send a snapshot to an inactive follower";
   EXPECT_EQ(said, "ignore sending snapshot to 2 since it is not recently active");
   EXPECT_THAT(pick(leader.heard(), MsgSnap, 2), SizeIs(1))
       << "the follower is active again";

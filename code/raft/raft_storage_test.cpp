@@ -34,7 +34,8 @@ Raft follower() {
 // INV-READY-1
 TEST(RaftStorage, AFollowersAnswerWaitsUntilItsEntriesAreWritten) {
   Raft raft = follower();
-  EXPECT_TRUE(raft.msgs().empty()) << "the answer may not leave at once";
+  EXPECT_TRUE(raft.msgs().empty())
+      << "a follower must not acknowledge entries before they are on disk";
   ASSERT_EQ(raft.msgsAfterAppend().size(), 1u);
   EXPECT_EQ(raft.msgsAfterAppend()[0].type, MsgAppResp);
   EXPECT_EQ(raft.msgsAfterAppend()[0].index, 2u);

@@ -98,7 +98,8 @@ TEST(Election, TheTimeoutIsDrawnAnewAtEveryChangeAndEvenly) {
     step(p, heartbeat(2, 1, term));
     ++drawn[p.raft.randomizedElectionTimeout()];
   }
-  ASSERT_EQ(drawn.size(), 10u);
+  ASSERT_EQ(drawn.size(), 10u)
+      << "election timeouts must vary from 10 to 19 ticks, or split votes repeat";
   EXPECT_EQ(drawn.begin()->first, 10);
   EXPECT_EQ(drawn.rbegin()->first, 19);
   for (const auto& [timeout, times] : drawn) {

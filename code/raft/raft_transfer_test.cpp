@@ -16,8 +16,7 @@ using enum raftpb::MessageType;
 
 // Asks node `at` to transfer leadership to `to`, and delivers all resulting messages.
 void transfer(Cluster& cluster, NodeId at, NodeId to) {
-  std::ignore = cluster[at].step({.type = MsgTransferLeader, .from = to});
-  cluster.settle();
+  std::ignore = cluster.request(at, {.type = MsgTransferLeader, .from = to});
 }
 
 // Returns the types of the messages from node 1 to `to`, such as "MsgApp MsgTimeoutNow".
@@ -49,7 +48,9 @@ Cluster handingOverToNobody(const Config& config = {}) {
 }
 
 void expectLeader(Cluster& cluster, NodeId lead) {
-  for (NodeId id = 1; id <= 3; ++id) EXPECT_EQ(cluster[id].lead(), lead) << id;
+  for (NodeId id = 1; id <= 3; ++id)
+    EXPECT_EQ(cluster[id].lead(), lead)
+        << "node " << id << " must end up with node " << lead << " as its leader";
   EXPECT_EQ(cluster[1].leadTransferee(), kNone);
 }
 
@@ -77,7 +78,8 @@ TEST(Transfer, WaitsUntilTheTransfereeHasCaughtUp) {
 
   cluster.drops = [&](const Message& m) {
     const Index match = cluster[1].tracker().progress.at(3).match();
-    EXPECT_TRUE(m.type != MsgTimeoutNow || match == cluster[1].raftLog().lastIndex());
+    EXPECT_TRUE(m.type != MsgTimeoutNow || match == cluster[1].raftLog().lastIndex())
+        << "MsgTimeoutNow must wait until the transferee has the whole log";
     return false;
   };
   transfer(cluster, 1, 3);
@@ -107,7 +109,10 @@ TEST(Transfer, WaitsForTheLastOfManyMessages) {
   ASSERT_EQ(cluster[1].raftLog().committed(), 1u);
   cluster.drops = [&](const Message& m) {
     const Index match = cluster[1].tracker().progress.at(3).match();
-    EXPECT_TRUE(m.type != MsgTimeoutNow || match == 4) << match;
+    EXPECT_TRUE(m.type != MsgTimeoutNow || match == 4)
+        << "MsgTimeoutNow must wait until the transferee has the whole log, but its "
+           "match index is "
+        << match;
     return m.from == 2;  // so nothing more is committed meanwhile
   };
   transfer(cluster, 1, 3);
@@ -170,12 +175,14 @@ TEST(Transfer, ProposalsAreDroppedForOneElectionTimeout) {
     Cluster cluster = handingOverToNobody({.checkQuorum = checkQuorum});
     for (int tick = 1; tick <= 10; ++tick) {
       const Index last = cluster[1].raftLog().lastIndex();
-      EXPECT_EQ(cluster.propose(1, "x"), Errc::ProposalDropped) << tick;
+      EXPECT_EQ(cluster.propose(1, "x"), Errc::ProposalDropped)
+          << "a leader must drop proposals during a transfer; tick " << tick;
       EXPECT_EQ(cluster[1].raftLog().lastIndex(), last) << tick;
       cluster[1].tick();
       cluster.settle();
     }
-    EXPECT_EQ(cluster[1].leadTransferee(), kNone);
+    EXPECT_EQ(cluster[1].leadTransferee(), kNone)
+        << "a leader must abort a transfer after one election timeout";
     EXPECT_EQ(cluster.propose(1, "x"), Error()) << "the leader accepts proposals again";
     EXPECT_EQ(cluster[1].term(), 1u) << "the leader has never stepped down";
   }

@@ -27,7 +27,7 @@ using enum StateType;
 TEST(Election, AVoteIsAPromiseThatWaitsForTheDisk) {
   Machine p = machineOf(1, {1, 2, 3});
   step(p, voteRequest(2, 1, 1));
-  EXPECT_TRUE(p.raft.msgs().empty()) << "nothing about the vote may leave at once";
+  EXPECT_TRUE(p.raft.msgs().empty()) << "a vote must not be sent before it is on disk";
   ASSERT_EQ(p.raft.msgsAfterAppend().size(), 1u);
   EXPECT_EQ(p.raft.msgsAfterAppend()[0], voteAnswer(1, 2, 1, true));
   EXPECT_EQ(p.raft.hardState().vote, 2u) << "this is what is to be written first";
@@ -39,9 +39,9 @@ TEST(Election, AVoteSurvivesACrash) {
   Machine& voter = cluster.machine(3);
   EXPECT_FALSE(answerTo(voter, voteRequest(1, 3, 1)).reject);
   cluster.crashAndRestart(3);
-  EXPECT_EQ(voter.raft.vote(), 1u);
+  EXPECT_EQ(voter.raft.vote(), 1u) << "a restarted node must remember its vote";
   EXPECT_TRUE(answerTo(voter, voteRequest(2, 3, 1)).reject)
-      << "it voted for 1 in this term, and has forgotten it";
+      << "node 3 voted for node 1, so it must reject node 2 in the same term";
   EXPECT_FALSE(answerTo(voter, voteRequest(1, 3, 1)).reject);
 }
 

@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "raft/rawnode_test.hpp"
 
 namespace raft::test {
@@ -58,7 +59,8 @@ struct Threads {
     }
   }
   void settle() {
-    while (node.hasReady() || !appends.empty() || !applies.empty()) {
+    for (base::LoopLimit limit(kReadiesEnd);
+         node.hasReady() || !appends.empty() || !applies.empty(); ++limit) {
       if (node.hasReady()) take();
       if (!appends.empty()) tell(write());
       if (!applies.empty()) tell(apply());
@@ -145,7 +147,8 @@ TEST(Async, OnlyLocallyDurableEntriesAreApplied) {
   one.take();
   EXPECT_EQ(one.node.status().hardState.commit, 1u)
       << "the entry is committed before the local write";
-  EXPECT_THAT(one.applies, IsEmpty());
+  EXPECT_THAT(one.applies, IsEmpty())
+      << "an entry must not be applied before it is on the local disk";
 
   one.tell(one.write());
   one.take();
@@ -176,7 +179,7 @@ TEST(Async, StaleStorageResponseIsIgnored) {
   // The leader probes for the entry. The node must accept, and respond after the write.
   takes(append(4, 3, {.term = 1, .index = 1}, {}));
   EXPECT_FALSE(one.appends.back().responses.front().reject)
-      << "the node must match the probe against its unstable entry";
+      << "a storage response of an earlier term must not remove the unstable entry";
   one.settle();
   EXPECT_EQ(*one.storage->term(1), 1u);
 }
@@ -218,7 +221,7 @@ TEST(Async, ApplyingPausesAtTheLimitUntilTheThreadResponds) {
     one.take();
     one.tell(one.write());
   }
-  while (one.node.hasReady()) {
+  for (base::LoopLimit limit(kReadiesEnd); one.node.hasReady(); ++limit) {
     one.take();
     while (!one.appends.empty()) one.tell(one.write());
   }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/check.hpp"
+#include "base/loop_limit_test.hpp"
 #include "base/random.hpp"
 #include "base/rounds_test.hpp"
 #include "raft/cluster_test.hpp"
@@ -69,10 +70,11 @@ class Machines {
   }
   // Everything that is under way is done, and nothing is lost any more.
   void settle() {
-    for (bool something = true; something;) {
+    base::LoopLimit rounds(kMessagesEnd);
+    for (bool something = true; something; ++rounds) {
       something = false;
       for (auto& [id, m] : machines_) {
-        while (m.out || m.node->hasReady()) {
+        for (base::LoopLimit limit(kReadiesEnd); m.out || m.node->hasReady(); ++limit) {
           work(id);
           something = true;
         }

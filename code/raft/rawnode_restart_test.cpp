@@ -211,10 +211,12 @@ TEST(RawNode, AVoteThatWasGivenIsWrittenAndReadBack) {
   EXPECT_FALSE(app.settle().back().messages.back().reject);
 
   app.restart();
-  EXPECT_EQ(app.node->status().hardState, (HardState{.term = 2, .vote = 3}));
+  EXPECT_EQ(app.node->status().hardState, (HardState{.term = 2, .vote = 3}))
+      << "a Ready must report a new vote, or a restart forgets the vote";
   std::ignore = app.node->step(
       {.type = MsgVote, .to = 1, .from = 2, .term = 2, .logTerm = 1, .index = 1});
-  EXPECT_TRUE(app.settle().back().messages.back().reject) << "a second vote in term 2";
+  EXPECT_TRUE(app.settle().back().messages.back().reject)
+      << "the restarted node granted a second vote in term 2";
   std::ignore = app.node->step(
       {.type = MsgVote, .to = 1, .from = 3, .term = 2, .logTerm = 1, .index = 1});
   EXPECT_FALSE(app.settle().back().messages.back().reject) << "the same vote again";
@@ -256,8 +258,9 @@ TEST(RawNode, CommittedEntriesComeInPiecesWithoutAGap) {
     EXPECT_FALSE(rd.hardState) << "the commit index does not move";
     EXPECT_FALSE(rd.mustSync);
   }
-  EXPECT_EQ(readies, 5);
-  EXPECT_EQ(app.applied, log);
+  EXPECT_EQ(readies, 5) << "ten committed entries must arrive in five pages of two";
+  EXPECT_EQ(app.applied, log)
+      << "every committed entry must be applied once, without a gap";
   EXPECT_EQ(app.node->status().applied, 10u);
 }
 

@@ -68,7 +68,8 @@ TEST(RawNode, ASingleNodeCommitsNothingThatIsNotWritten) {
   Application app = leaderAlone();
   EXPECT_EQ(app.node->propose("a"), Error());
   const Ready first = app.node->ready();
-  EXPECT_TRUE(first.committedEntries.empty());
+  EXPECT_TRUE(first.committedEntries.empty())
+      << "a single node must not commit an entry before the entry is on disk";
 
   // "b" arrives while "a" is being written. It is appended, and waits for its own Ready.
   EXPECT_EQ(app.node->propose("b"), Error());

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/check.hpp"
+#include "base/loop_limit_test.hpp"
 #include "raft/cluster_test.hpp"
 #if STAGE >= MEMBERSHIP
 #include "raft/confchange/entry.hpp"
@@ -82,7 +83,9 @@ class Application {
   }
   std::vector<Ready> settle() {
     std::vector<Ready> all;
-    while (node->hasReady()) all.push_back(turn());
+    for (base::LoopLimit limit(kReadiesEnd); node->hasReady(); ++limit) {
+      all.push_back(turn());
+    }
     return all;
   }
 

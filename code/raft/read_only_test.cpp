@@ -49,7 +49,8 @@ TEST(ReadOnly, EveryReadGetsANewNumber) {
   ASSERT_EQ(confirmed(reads), "same@11");
 
   reads.addRequest(11, question("same"));
-  EXPECT_NE(reads.heartbeatCtx(), first);
+  EXPECT_NE(reads.heartbeatCtx(), first)
+      << "each read needs a heartbeat context that was never used before";
   for (const NodeId id : {NodeId{1}, NodeId{2}, NodeId{3}}) reads.recvAck(id, first);
   EXPECT_EQ(confirmed(reads), "")
       << "acknowledgements of an earlier heartbeat must not confirm the read";

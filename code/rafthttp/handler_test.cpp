@@ -44,7 +44,8 @@ TEST_F(Handler, DeliversAPostedMessage) {
 TEST_F(Handler, RejectsAMessageForAnotherMember) {
   for (const raft::NodeId to : {3U, 0U}) {
     const Message m{.type = MessageType::MsgHeartbeat, .to = to, .from = 2, .term = 1};
-    EXPECT_EQ(post("/raft", raftpb::marshal(m))->status, 400);
+    EXPECT_EQ(post("/raft", raftpb::marshal(m))->status, 400)
+        << "a message for another member must be rejected";
   }
   EXPECT_EQ(member.heard.messages.size(), 0U);
 }
@@ -252,7 +253,8 @@ TEST(Address, ParsesIPv6AndRejectsOverlongUrls) {
 TEST(Listener, ReportsAUsedPortOrAnInvalidUrl) {
   const TestMember member({.id = 1});
   EXPECT_EQ(Listener::open(member.url(), newServer({})).error(),
-            std::errc::address_in_use);
+            std::errc::address_in_use)
+      << "two listeners must not share a port";
   for (const char* url : {"", "127.0.0.1:2380", "http://a", "ftp://a:1", "http://a:99999",
                           "http://a:1/path", "http://user@a:1"}) {
     EXPECT_EQ(Listener::open(url, newServer({})).error(), std::errc::invalid_argument)

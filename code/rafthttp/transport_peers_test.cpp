@@ -64,10 +64,12 @@ TEST(Transport, RespondsToAMemberThatItDoesNotKnowYet) {
   ASSERT_EQ(old.heard.next(), heartbeat(9, 1));
   its.stop();  // otherwise its retries would add the remote again
   meetStrangers(40, 54);
-  EXPECT_TRUE(eventually([&] {
+  const auto arrives = [&] {
     old.transport.send(heartbeat(1, 9));
     return joined.heard.messages.size() > 0;
-  }));
+  };
+  EXPECT_TRUE(eventually(arrives, std::chrono::seconds(10)))
+      << "a member must be able to respond to a new peer that has sent its URLs";
 }
 
 // While this object exists, only `count` more threads can be created. It limits the

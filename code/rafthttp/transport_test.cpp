@@ -206,6 +206,9 @@ TEST(Transport, BlockedProposalDoesNotDelayOtherMessages) {
       {.type = MessageType::MsgProp, .to = 2, .from = 1, .entries = {{.data = "tea"}}});
   const Message vote{.type = MessageType::MsgVote, .to = 2, .from = 1, .term = 4};
   one.transport.send(vote);
+  ASSERT_TRUE(
+      eventually([&] { return two.heard.messages.size() > 0; }, std::chrono::seconds(10)))
+      << "a proposal that waits for a leader must not block a vote request";
   EXPECT_EQ(two.heard.next(), vote);
 }
 

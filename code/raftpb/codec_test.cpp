@@ -209,7 +209,8 @@ TEST(Codec, TypesFromTheFutureStayWhatTheyAre) {
   };
   EXPECT_EQ(typeOf("\x08\x17"s), static_cast<int>(MessageType::MsgForgetLeader));
   EXPECT_EQ(typeOf("\x08\x18"s), 24);
-  EXPECT_EQ(typeOf("\x08\x80\x02"s), 256);  // which is 0 in one byte: MsgHup
+  EXPECT_EQ(typeOf("\x08\x80\x02"s), 256)
+      << "an unknown message type must not be truncated to a known type";
   EXPECT_EQ(typeOf("\x08\xff\xff\xff\xff\xff\xff\xff\xff\xff\x01"s), -1);
 
   const Message m = readBack<Message>("\x3a\x02\x08\x03"s);
@@ -235,7 +236,8 @@ TEST(Codec, RefusesMessagesInMessagesInMessages) {
   Message m;
   EXPECT_EQ(unmarshal(bytes, m), Error());
   bytes = "\x72" + std::string(1, static_cast<char>(bytes.size())) + bytes;
-  EXPECT_EQ(unmarshal(bytes, m), Errc::NestedTooDeep);
+  EXPECT_EQ(unmarshal(bytes, m), Errc::NestedTooDeep)
+      << "the decoder must limit nesting, or a peer could overflow its stack";
 }
 
 TEST(Codec, TruthIsAnyNumberButZero) {

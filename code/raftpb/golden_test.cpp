@@ -95,8 +95,10 @@ void expectGolden(const std::string& name, const M& meant) {
   ASSERT_TRUE(golden().contains(name));
   const std::string v36 = bytesOf(golden().at(name).everyField);
   const std::string v37 = bytesOf(golden().at(name).setFields);
-  EXPECT_EQ(marshal(meant, Dialect::EveryField), v36);
-  EXPECT_EQ(marshal(meant, Dialect::SetFields), v37);
+  EXPECT_EQ(marshal(meant, Dialect::EveryField), v36)
+      << "the encoding must equal etcd 3.6's, byte for byte";
+  EXPECT_EQ(marshal(meant, Dialect::SetFields), v37)
+      << "the encoding must equal etcd 3.7's, byte for byte";
   for (const std::string& bytes : {v36, v37}) {
     M read;
     EXPECT_EQ(unmarshal(bytes, read), base::Error());

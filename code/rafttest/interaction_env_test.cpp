@@ -76,10 +76,12 @@ TEST_F(Cluster, AgreesOnAnEntryWhenItStabilizes) {
   EXPECT_EQ(say("raft-state"),
             "1: StateLeader (Voter) Term:1 Lead:1\n"
             "2: StateFollower (Voter) Term:1 Lead:1\n"
-            "3: StateFollower (Voter) Term:1 Lead:1\n");
+            "3: StateFollower (Voter) Term:1 Lead:1\n")
+      << "all three nodes must accept node 1 as the leader";
   EXPECT_EQ(say("propose 1 blue"), "ok");
   say("stabilize log-level=none");
-  EXPECT_EQ(say("raft-log 3"), "1/11 EntryNormal \"\"\n1/12 EntryNormal \"blue\"\n");
+  EXPECT_EQ(say("raft-log 3"), "1/11 EntryNormal \"\"\n1/12 EntryNormal \"blue\"\n")
+      << "the proposed entry must reach the follower's storage";
   EXPECT_EQ(say("status 1"),
             "1: StateReplicate match=12 next=13\n"
             "2: StateReplicate match=12 next=13\n"

@@ -31,7 +31,8 @@ Times acknowledgements(const LogModel& model, const Times& arrivals) {
 
 // INV-PERFORMANCE-1
 TEST(GroupCommit, APutThatArrivesDuringAnFsyncWaitsForTheNext) {
-  EXPECT_EQ(acknowledgements({}, {0, 1}), (Times{1010, 2020}));
+  EXPECT_EQ(acknowledgements({}, {0, 1}), (Times{1010, 2020}))
+      << "an fsync cannot cover a put that arrives after the fsync began";
 }
 
 // INV-PERFORMANCE-2
@@ -69,7 +70,8 @@ TEST(Percentiles, AreAtMostOnePercentAboveTheSortedLatencies) {
       while (rank * 1000 < sorted.size() * static_cast<std::size_t>(perMille)) ++rank;
       const Micros exact = sorted[rank - 1];
       EXPECT_GE(histogram.percentile(perMille), exact);
-      EXPECT_LE(histogram.percentile(perMille), exact + exact / 100);
+      EXPECT_LE(histogram.percentile(perMille), exact + exact / 100)
+          << "a percentile must be at most 1 % above the exact value";
     }
   }
 }

@@ -79,7 +79,8 @@ TEST(Schema, IsTheOriginalWithoutAMutant) {
 // INV-PLANTED_BUGS-1
 TEST(Schema, ActivatesOnlyOneMutant) {
   MutantSwitch s(2);
-  EXPECT_EQ(s.choose(1, 10, 11), 10);
+  EXPECT_EQ(s.choose(1, 10, 11), 10)
+      << "an inactive mutant must leave the original value";
   EXPECT_EQ(s.choose(3, 30, 31), 30);
   EXPECT_FALSE(s.isInfected());
   EXPECT_EQ(s.choose(2, 20, 21), 21);
@@ -116,7 +117,8 @@ TEST(KillMatrix, SkipsOnlyRunsThatTheMutantCannotChange) {
 TEST(MutationScore, RejectsATestThatAlwaysFails) {
   std::vector<RuleTest> suite = suiteOf("AB");
   suite.back().min = suite.back().max = 9;
-  EXPECT_FALSE(scoreOf(suite, knownMutants()).has_value());
+  EXPECT_FALSE(scoreOf(suite, knownMutants()).has_value())
+      << "a suite that fails on the original code must get no score";
 }
 
 // INV-PLANTED_BUGS-3
@@ -127,7 +129,8 @@ TEST(MutationScore, CountsOnlyFailuresAndTimeouts) {
 
 // INV-PLANTED_BUGS-4
 TEST(MutationScore, CountsMutantsThatNoTestReaches) {
-  EXPECT_EQ(scoreOf(suiteOf("B"), knownMutants()), (Score{0, 6}));
+  EXPECT_EQ(scoreOf(suiteOf("B"), knownMutants()), (Score{0, 6}))
+      << "a mutant that no test reaches must count as a survivor";
 }
 
 // INV-PLANTED_BUGS-4

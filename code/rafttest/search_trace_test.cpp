@@ -44,8 +44,8 @@ TEST(RealTime, AReadMustReturnTheLatestValue) {
 
 // INV-LINEARIZABILITY-1
 TEST(RealTime, ALongOperationDoesNotHideAnEarlierResponse) {
-  EXPECT_FALSE(
-      isLinearizable({put("blue", 1, 3), get("blue", 2, 9), get(kAbsent, 4, 5)}));
+  EXPECT_FALSE(isLinearizable({put("blue", 1, 3), get("blue", 2, 9), get(kAbsent, 4, 5)}))
+      << "a read that begins after a write has returned must see that write";
 }
 
 // INV-LINEARIZABILITY-1
@@ -57,7 +57,8 @@ TEST(RealTime, OnlyOverlappingReadsMayTakeEffectInEitherOrder) {
 // INV-LINEARIZABILITY-2
 TEST(UnknownOutcome, AWriteMayTakeEffectLateOrNever) {
   const Operation unknown = put("blue", 1, kNever);
-  EXPECT_TRUE(isLinearizable({unknown, get(kAbsent, 6, 7), get("blue", 8, 9)}));
+  EXPECT_TRUE(isLinearizable({unknown, get(kAbsent, 6, 7), get("blue", 8, 9)}))
+      << "a write without a response may still take effect later";
   EXPECT_TRUE(isLinearizable({unknown, get(kAbsent, 6, 7), get(kAbsent, 8, 9)}));
 }
 
@@ -87,8 +88,10 @@ TEST(UnknownOutcome, WritesThatNoReadReturnedCostNoSteps) {
 TEST(Memoization, ExpandsEachStateOnce) {
   const History history = writesAndAWrongRead(4, 100);
   const SearchTrace trace = traceSearch(history);
-  EXPECT_EQ(trace.states(), 1u + 4 * 8);  // the last write, and any subset of the others
-  EXPECT_EQ(trace.steps.size(), 1u + 4 + 4 * 3 + 12 * 2 + 12 * 1);
+  EXPECT_EQ(trace.states(), 1u + 4 * 8) << "the search must expand each state once: a "
+                                           "last write with any subset of the others";
+  EXPECT_EQ(trace.steps.size(), 1u + 4 + 4 * 3 + 12 * 2 + 12 * 1)
+      << "the search must not continue from a state that it has already seen";
   EXPECT_EQ(traceSearch(history, Memoization::Off).steps.size(), 1u + 4 + 12 + 24 + 24);
 }
 

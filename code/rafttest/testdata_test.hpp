@@ -66,7 +66,7 @@ void playAll(const std::filesystem::path& folder, const MakeHandler& makeHandler
   for (const auto& file : files) {
     const Script script = parse(file.filename().string(), contents(file));
     const Report report = check(script, makeHandler());
-    EXPECT_EQ(report.failure, "");
+    EXPECT_EQ(report.failure, "") << "the nodes must behave as the script has recorded";
     EXPECT_GT(report.directives, 0U) << file;
   }
 }

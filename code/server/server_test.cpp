@@ -139,7 +139,9 @@ TEST_F(Servers, TellAMemberThatItWasRemoved) {
   ASSERT_FALSE(server(leader()).changeMembers(ctx, ConfChangeType::ConfChangeRemoveNode,
                                               {.id = gone}));
   start(gone);
-  EXPECT_TRUE(eventually([&] { return server(gone).ended().size() > 0; }));
+  EXPECT_TRUE(eventually([&] { return server(gone).ended().size() > 0; },
+                         std::chrono::seconds(10)))
+      << "the peers must tell a removed member to stop";
   cancel();
 }
 

@@ -27,7 +27,8 @@ raft::Status leaderOf(raft::Index second, raft::Index third) {
 // INV-SEAT-3
 TEST(Witness, IsReplaceableOnlyByAnUpToDateVoter) {
   EXPECT_TRUE(isReplaceable(leaderOf(5, 3)));
-  EXPECT_FALSE(isReplaceable(leaderOf(4, 3))) << "both voters lack committed entries";
+  EXPECT_FALSE(isReplaceable(leaderOf(4, 3)))
+      << "a voter that lacks committed entries must not replace the witness as leader";
   EXPECT_FALSE(isReplaceable({.id = 1})) << "the witness is not the leader";
   raft::Status learns = leaderOf(4, 3);
   raft::tracker::Progress learner(1, raft::tracker::Inflights(1), true);
@@ -62,7 +63,8 @@ TEST(Witness, KeepsEveryEntryAndTheLeadersSnapshot) {
   }
   const Member member = *Member::open(disk, 2, nothing, limits);
   const auto storage = member.config().storage;
-  EXPECT_EQ(storage->firstIndex(), 11U);
+  EXPECT_EQ(storage->firstIndex(), 11U)
+      << "a witness has no state to snapshot, so it must not compact its log";
   EXPECT_EQ(storage->lastIndex(), 50U);
   EXPECT_EQ(storage->snapshot()->data, sent.data);
 }

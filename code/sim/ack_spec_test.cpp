@@ -40,7 +40,8 @@ TEST(AckSpec, AcceptsTheLateAppend) {
   ASSERT_EQ(appends.size(), 2U);
   const sim::TraceLine& late = trace[appends.back() - 1];
   EXPECT_GT(late.lastIndex, late.message.index + late.message.entries);
-  EXPECT_EQ(sim::firstRejectedLine(trace), 0U);
+  EXPECT_EQ(sim::firstRejectedLine(trace), 0U)
+      << "a follower may acknowledge only the entries that the MsgApp has verified";
 }
 
 // INV-TRACES-1, INV-TRACES-2
@@ -51,7 +52,10 @@ TEST(AckSpec, AcceptsRandomRuns) {
     sim::trace(seed, 300, [&](const std::string& line) {
       trace.push_back(sim::parseTraceLine(line));
     });
-    EXPECT_EQ(sim::firstRejectedLine(trace), 0U) << "seed " << seed;
+    EXPECT_EQ(sim::firstRejectedLine(trace), 0U)
+        << "every acknowledgement and commit must be a step that the specification "
+           "allows: seed "
+        << seed;
     commits += linesWith(trace, "Commit").size();
   }
   EXPECT_GT(commits, 0U);
@@ -81,7 +85,8 @@ TEST(TracedState, IsTheStateBeforeAReceiveAndAfterASend) {
       linesWith(trace, "ReceiveAppendEntriesRequest", "MsgApp").front();
   const sim::TraceLine& received = trace[first - 1];
   const sim::TraceLine& sent = trace.at(first);
-  EXPECT_EQ(received.lastIndex, 10U);
+  EXPECT_EQ(received.lastIndex, 10U)
+      << "a receive must be traced with the state before the message";
   EXPECT_EQ(sent.event, "SendAppendEntriesResponse");
   EXPECT_EQ(sent.lastIndex, 12U);
 }

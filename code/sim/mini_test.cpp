@@ -45,7 +45,7 @@ TEST(Determinism, ImpossibleEventsDoNotChangeARunOfTheFullSimulator) {
     std::vector<Op> padded;
     for (const Op& op : ops) padded.insert(padded.end(), {{What::Deliver, 1, 99999}, op});
     EXPECT_TRUE(transcript(shapeOf(seed), padded) == transcript(shapeOf(seed), ops))
-        << seed;
+        << "an impossible event must not change the rest of the run: seed " << seed;
   }
 }
 
@@ -73,7 +73,8 @@ TEST(PlantedBug, ALostVoteIsReportedAtTheRestartBeforeAnySecondVote) {
                                {What::Deliver, 2},  {What::Crash, 2},
                                {What::Restart, 2},  {What::Tick, 3}};
   const auto run = execute(Bug::SendsBeforeFsync, ops);
-  EXPECT_EQ(run.invariant(), "VO");
+  EXPECT_EQ(run.invariant(), "VO")
+      << "the checker must report a vote that a restart has lost";
   EXPECT_EQ(run.ops.back(), (Op{What::Restart, 2}));
 }
 
@@ -111,7 +112,8 @@ TEST(ShrunkRun, LosesAnEventThatOnlyALaterRemovedEventNeeded) {
     const auto has = [&ops](const Op& op) { return std::ranges::count(ops, op) > 0; };
     return has(campaign) && (has(send) || !has(lose));
   };
-  EXPECT_EQ(shrink({send, lose, campaign}, fails), std::vector{campaign});
+  EXPECT_EQ(shrink({send, lose, campaign}, fails), std::vector{campaign})
+      << "shrinking must repeat until no single event can be removed";
 }
 
 // An empty entry whose term equals its index has the hash 0.

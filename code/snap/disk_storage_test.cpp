@@ -39,7 +39,8 @@ Index lastIndex(const Found& found) {
 Found openAgain(MemoryDisk& disk) {
   Found found;
   const auto storage = DiskStorage::open(disk, found, kSmall);
-  EXPECT_TRUE(storage) << storage.error().message();
+  EXPECT_TRUE(storage) << "the snapshot and the WAL on this disk must open again: "
+                       << storage.error().message();
   return found;
 }
 
@@ -78,10 +79,12 @@ class Member {
   void expectAllOf(MemoryDisk& after) const {
     const Found found = openAgain(after);
     const auto& [members, snapshot, term] = found.snapshot.metadata;
-    ASSERT_GE(lastIndex(found), written);
+    ASSERT_GE(lastIndex(found), written)
+        << "an acknowledged entry must survive a power cut";
     ASSERT_LE(found.state.commit, lastIndex(found))
         << "the commit index must not exceed the stored log";
-    ASSERT_GE(found.state.commit, snapshot);
+    ASSERT_GE(found.state.commit, snapshot)
+        << "a restart must not use a snapshot beyond the WAL's commit index";
     ASSERT_GE(found.state.term, term)
         << "the snapshot's term must not exceed the hard state's term";
     if (snapshot != 0) {
@@ -162,7 +165,8 @@ TEST(DiskStorage, FallsBackToTheOlderSnapshotIfTheNewestIsCorrupt) {
   EXPECT_EQ(openAgain(disk).snapshot, stateAt(50));
   ASSERT_FALSE((*disk.open("0000000000000001-0000000000000032.snap"))->write(12, "?"));
   const Found found = openAgain(disk);
-  EXPECT_EQ(found.snapshot, stateAt(40));
+  EXPECT_EQ(found.snapshot, stateAt(40))
+      << "an older snapshot must remain, in case the newest one is corrupt";
   EXPECT_EQ(lastIndex(found), 55U);
   EXPECT_EQ(found.metadata, "node 1");
 }

@@ -53,7 +53,7 @@ TEST(Record, OutOfSequenceRecordIsRejected) {
   const std::string both = encoded({"one", "two"});
   const std::string second = both.substr(both.size() / 2);
   EXPECT_EQ(decoded(second).error, Errc::CrcMismatch)
-      << "the running checksum covers the missing first record";
+      << "the running checksum must reveal that the first record is missing";
   Encoder other(7);
   other.encode(RecordType::EntryType, "three");
   EXPECT_EQ(decoded(both + other.take()), (Found{"onetwo", Errc::CrcMismatch}));

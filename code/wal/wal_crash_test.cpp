@@ -63,14 +63,17 @@ TEST(PowerCut, LeavesEverythingThatWasAcknowledged) {
           std::string(600, 'y');  // reaches sectors that may hold stale data
       {
         Result<Wal> found = openMended(after, contents);
-        ASSERT_TRUE(found) << found.error().message();
-        ASSERT_TRUE(holds(contents, told));
+        ASSERT_TRUE(found) << "the WAL must open after any power cut: "
+                           << found.error().message();
+        ASSERT_TRUE(holds(contents, told)) << "a power cut must leave exactly what was "
+                                              "saved, up to the last save at least";
         ASSERT_FALSE(found->save({}, next));
       }
       Contents again;
       ASSERT_TRUE(Wal::open(after, {}, again, kSmall))
-          << "the log must not need a second repair";
-      ASSERT_EQ(again.entries.size(), next.front().index);
+          << "after a recovery and an append, no stale bytes may follow the WAL's end";
+      ASSERT_EQ(again.entries.size(), next.front().index)
+          << "the recovered WAL must end with the entry that was appended last";
       ASSERT_EQ(again.entries.back(), next.front())
           << "an entry appended after the repair must be readable";
     });

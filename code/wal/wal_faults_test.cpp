@@ -77,7 +77,8 @@ TEST(WalFaults, FailedWriteIsReportedAndEveryLaterWriteFails) {
     fs::MemoryDisk after = disk.memory.powerCut(random);
     const Result<Contents> contents = recover(after);
     ASSERT_TRUE(contents) << contents.error().message();
-    EXPECT_GE(contents->entries.size(), acknowledged);
+    EXPECT_GE(contents->entries.size(), acknowledged)
+        << "an acknowledged entry must survive a disk fault and a power cut";
   });
 }
 
@@ -173,7 +174,8 @@ TEST(WalEdges, OneMissingEntryIsRejected) {
     ASSERT_FALSE(wal.save({}, raft::entriesAt(1, {1})));
     ASSERT_FALSE(wal.save({}, raft::entriesAt(3, {1})));
   }
-  EXPECT_EQ(recover(disk).error(), Errc::SliceOutOfRange);
+  EXPECT_EQ(recover(disk).error(), Errc::SliceOutOfRange)
+      << "replay must reject a gap between entries";
 }
 
 TEST(WalEdges, RecordOfAnUnknownTypeIsRejected) {

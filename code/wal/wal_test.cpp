@@ -37,8 +37,10 @@ TEST(Wal, ReadsBackWhatWasSaved) {
   }
   const Contents contents = read(disk);
   EXPECT_EQ(contents.metadata, "node 1");
-  EXPECT_EQ(contents.state, (HardState{.term = 1, .vote = 1, .commit = 2}));
-  EXPECT_EQ(contents.entries, entriesAt(1, {1, 1, 1, 1}));
+  EXPECT_EQ(contents.state, (HardState{.term = 1, .vote = 1, .commit = 2}))
+      << "replay must return the last saved hard state";
+  EXPECT_EQ(contents.entries, entriesAt(1, {1, 1, 1, 1}))
+      << "replay must return every saved entry";
 }
 
 // A node that loses its vote could vote twice in one term. INV-WAL-1
@@ -49,7 +51,10 @@ TEST(Wal, KeepsAVoteThatComesWithoutEntries) {
        {HardState{.term = 1, .vote = 2}, HardState{.term = 2, .vote = 2},
         HardState{.term = 3}, HardState{.term = 3, .vote = 1}}) {
     ASSERT_FALSE(wal.save(vote, {}));
-    disk.powerCuts([&](MemoryDisk& after) { EXPECT_EQ(read(after).state, vote); });
+    disk.powerCuts([&](MemoryDisk& after) {
+      EXPECT_EQ(read(after).state, vote)
+          << "a new term or vote must be fsynced before save returns";
+    });
   }
 }
 
@@ -58,7 +63,10 @@ TEST(Wal, CommitOnlyChangeIsDurableOnlyAfterSync) {
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({.term = 1, .vote = 1}, entriesAt(1, {1})));
   ASSERT_FALSE(wal.save({.term = 1, .vote = 1, .commit = 1}, {}));
-  disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(read(after).state.commit, 0U); });
+  disk.powerCuts([](MemoryDisk& after) {
+    EXPECT_EQ(read(after).state.commit, 0U)
+        << "a change of only the commit index should not cost an fsync";
+  });
   ASSERT_FALSE(wal.sync());
   disk.powerCuts([](MemoryDisk& after) { EXPECT_EQ(read(after).state.commit, 1U); });
 }
@@ -112,7 +120,8 @@ TEST(Wal, ReplaysFromTheRequestedSnapshot) {
     ASSERT_FALSE(wal.saveSnapshot(at));
     ASSERT_FALSE(wal.save({}, entriesAt(201, {1, 1})));
   }
-  EXPECT_EQ(read(disk, at).entries, entriesAt(201, {1, 1}));
+  EXPECT_EQ(read(disk, at).entries, entriesAt(201, {1, 1}))
+      << "replay must return exactly the entries after the snapshot";
   Contents contents;
   EXPECT_EQ(Wal::open(disk, {.index = 200, .term = 2}, contents).error(),
             Errc::SnapshotMismatch);
@@ -138,8 +147,10 @@ TEST(Wal, RejectsAllWritesAfterAFailedSync) {
   Wal wal = *Wal::create(disk, "node 1", kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));
   disk.failNextSync();
-  EXPECT_EQ(wal.save({}, entriesAt(2, {1})), std::errc::io_error);
-  EXPECT_EQ(wal.save({}, entriesAt(3, {1})), std::errc::io_error);
+  EXPECT_EQ(wal.save({}, entriesAt(2, {1})), std::errc::io_error)
+      << "save must fsync new entries, and report a failed fsync";
+  EXPECT_EQ(wal.save({}, entriesAt(3, {1})), std::errc::io_error)
+      << "after a failed fsync, the WAL must reject every later write";
   EXPECT_EQ(wal.save({}, {}), std::errc::io_error);
 }
 
@@ -309,7 +320,9 @@ TEST(Wal, BeginsEachFileWithTheLastHardState) {
     { const Wal gone = std::move(wal); }
     ASSERT_FALSE(disk.remove(kFirst));
     const HardState found = read(disk, {.index = last, .term = 1}).state;
-    EXPECT_EQ(found, (HardState{.term = 3, .vote = 2, .commit = last}));
+    EXPECT_EQ(found, (HardState{.term = 3, .vote = 2, .commit = last}))
+        << "each segment must begin with the hard state, or removing old segments loses "
+           "the vote";
   }
 }
 
@@ -341,7 +354,8 @@ TEST(Wal, SyncsTheNameOfAFileThatAnotherProcessMade) {
   Wal wal = *Wal::open(disk, {}, contents, kSegment);
   ASSERT_FALSE(wal.save({}, entriesAt(1, {1})));
   disk.powerCuts([](MemoryDisk& after) {
-    EXPECT_EQ(read(after).entries, entriesAt(1, {1})) << "it was acknowledged";
+    EXPECT_EQ(read(after).entries, entriesAt(1, {1}))
+        << "opening a WAL must fsync its directory, or a power cut can lose a segment";
   });
 }
 

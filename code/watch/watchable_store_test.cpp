@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/loop_limit_test.hpp"
 #include "base/random.hpp"
 #include "base/rounds_test.hpp"
 #include "etcdserverpb/codec.hpp"
@@ -30,16 +31,19 @@ TEST(Naive, AFullQueueSilentlyDropsEvents) {
 TEST(Watcher, ReceivesLaterChangesOfItsKeysUntilCanceled) {
   Watched store;
   store.put("a", "0");
-  EXPECT_EQ(store.watch({.key = "a", .rangeEnd = "c"}), "0 created; ");
+  EXPECT_EQ(store.watch({.key = "a", .rangeEnd = "c"}), "0 created; ")
+      << "a watcher without a start revision must not receive past events";
   store.put("a", "1");
   store.put("c", "2");
   store.put("b", "3");
   EXPECT_EQ(store.watchable.takeReady(), std::set<StreamId>{1});
-  EXPECT_EQ(store.read(), "0: a=1@3 b=3@5; ");
+  EXPECT_EQ(store.read(), "0: a=1@3 b=3@5; ")
+      << "a watcher must receive each change in its key range once, and no others";
   store.erase({"a", kEnd});
   store.ask({pb::WatchCancelRequest{0}});
   store.put("a", "4");
-  EXPECT_EQ(store.read(), "0: -a@6 -b@6; 0 canceled; ");
+  EXPECT_EQ(store.read(), "0: -a@6 -b@6; 0 canceled; ")
+      << "a watcher must receive deletions, and nothing after it is canceled";
 }
 
 // INV-WATCH-1
@@ -47,11 +51,13 @@ TEST(Watcher, CanStartAtAPastOrFutureRevision) {
   Watched store;
   store.put("a", "1");
   store.put("a", "2");
-  EXPECT_EQ(store.watch({.key = "a", .startRevision = 2}), "0 created; 0: a=1@2 a=2@3; ");
+  EXPECT_EQ(store.watch({.key = "a", .startRevision = 2}), "0 created; 0: a=1@2 a=2@3; ")
+      << "a watcher must receive the history from its start revision on";
   EXPECT_EQ(store.watch({.key = "a", .startRevision = 5}), "1 created; ");
   store.put("a", "3");
   store.put("a", "4");
-  EXPECT_EQ(store.read(), "0: a=3@4 a=4@5; 1: a=4@5; ");
+  EXPECT_EQ(store.read(), "0: a=3@4 a=4@5; 1: a=4@5; ")
+      << "each watcher must receive each event once, and none before its start revision";
 }
 
 // INV-WATCH-1, INV-WATCH-4
@@ -59,9 +65,11 @@ TEST(Watcher, CatchesUpFromTheStoreEachTimeItFallsBehind) {
   Watched store({.room = 150});
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3", "4", "5"}) store.put("a", value);
-  EXPECT_EQ(store.watchable.census().unsynced, 1U);
+  EXPECT_EQ(store.watchable.census().unsynced, 1U)
+      << "a watcher whose outbox is full must become unsynced";
   EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ");
-  EXPECT_EQ(store.read(), "0: a=3@4 a=4@5; ");
+  EXPECT_EQ(store.read(), "0: a=3@4 a=4@5; ")
+      << "a watcher that fell behind must resume at the first revision that it missed";
   EXPECT_EQ(store.read(), "0: a=5@6; ");
   EXPECT_FALSE(store.watchable.isBehind(1));
   for (const char* value : {"6", "7", "8"}) store.put("a", value);
@@ -75,7 +83,8 @@ TEST(Watcher, CompactedWatcherIsCanceledEvenIfItsOutboxIsFull) {
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3", "4"}) store.put("a", value);
   ASSERT_FALSE(store.kv.compact(5));
-  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; 0 canceled before 5; ");
+  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; 0 canceled before 5; ")
+      << "a watcher whose missed events are compacted must be canceled, and told so";
   EXPECT_EQ(store.watchable.census().watchers, 0U);
 }
 
@@ -86,7 +95,8 @@ TEST(Watcher, ReceivesADeletionAtTheCompactionRevision) {
   store.erase({"a"});
   ASSERT_FALSE(store.kv.compact(3));
   EXPECT_EQ(store.watch({.key = "a", .startRevision = 3, .prevKv = true}),
-            "0 created; 0: -a@3; ");
+            "0 created; 0: -a@3; ")
+      << "a watch may start at the compaction revision, and must see a deletion there";
 }
 
 // INV-WATCH-1, INV-WATCH-2
@@ -95,7 +105,8 @@ TEST(Watcher, ResumesAfterASnapshotUnlessCompacted) {
   store.watch({.key = "a"});
   for (const char* value : {"1", "2"}) store.kv.put("a", value);
   EXPECT_TRUE(store.watchable.notify(store.kv));
-  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ");
+  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ")
+      << "a watcher must receive every revision that a snapshot skipped over";
   for (const char* value : {"3", "4"}) store.kv.put("a", value);
   ASSERT_FALSE(store.kv.compact(5));
   EXPECT_TRUE(store.watchable.notify(store.kv));
@@ -165,7 +176,8 @@ TEST(Progress, WaitsForUnsyncedWatchers) {
   store.watch({.key = "a"});
   for (const char* value : {"1", "2", "3"}) store.put("a", value);
   store.ask({pb::WatchProgressRequest()});
-  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ");
+  EXPECT_EQ(store.read(), "0: a=1@2 a=2@3; ")
+      << "a progress notification must not overtake events that are still unsent";
   EXPECT_EQ(store.read(), "0: a=3@4; -1 at 4; ");
   EXPECT_EQ(store.read(), "");
   store.watch({.key = "a", .startRevision = 9});
@@ -203,12 +215,15 @@ void expectNoGap(const pb::WatchResponse& r, const std::string& keys, char key,
                  std::int64_t& seen) {
   const auto next = [&] { return keys.find(key, static_cast<std::size_t>(seen) + 1); };
   for (const pb::Event& event : r.events) {
-    ASSERT_EQ(static_cast<std::size_t>(event.kv.modRevision), next());
+    ASSERT_EQ(static_cast<std::size_t>(event.kv.modRevision), next())
+        << "a watcher must receive its key's revisions in order, without a gap or a "
+           "repeat";
     seen = event.kv.modRevision;
   }
   if (r.created || r.canceled) return;
   ASSERT_GE(r.header.revision, seen);
-  ASSERT_GT(next(), static_cast<std::size_t>(r.header.revision));
+  ASSERT_GT(next(), static_cast<std::size_t>(r.header.revision))
+      << "a response must not report a revision whose events are still unsent";
   seen = r.header.revision;
 }
 
@@ -242,7 +257,8 @@ TEST(Watchers, HaveNoGapHoweverSlowlyTheyRead) {
       if (dice.below(5) == 0) store.watchable.notifyProgress(store.kv);
       if (dice.below(4) == 0) read();
     }
-    for (read(); store.watchable.isBehind(1);) read();
+    base::LoopLimit limit("a watcher that keeps reading must catch up");
+    for (read(); store.watchable.isBehind(1); ++limit) read();
     for (const auto& [id, its] : seen) {
       ASSERT_EQ(keys.find(keyOf(id), static_cast<std::size_t>(its) + 1), keys.npos)
           << seed;

@@ -232,7 +232,9 @@ TEST(AccessRules, EveryMethodAndRouteHasACase) {
 TEST_F(AccessTable, HoldsOverGrpc) {
   for (const AccessCase& row : kMethodCases) {
     const auto send = [&](const std::string& token) { return overGrpc(row, token); };
-    EXPECT_EQ(verdictOf(send), row.verdict) << row.target << " " << row.json;
+    EXPECT_EQ(verdictOf(send), row.verdict)
+        << "each method must require the same credentials as in etcd: " << row.target
+        << " " << row.json;
   }
 }
 

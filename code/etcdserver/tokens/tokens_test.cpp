@@ -86,7 +86,7 @@ TEST(JwtCache, DoesNotExtendTheLifeOfAToken) {
   const auth::Store store;
   EXPECT_EQ(tokens.userOf(*signJwt(key, {"ann", 7}), store)->revision, 7U);
   const std::string expired = *signJwt(key, {"ann", 7, 1000});
-  EXPECT_FALSE(tokens.userOf(expired, store));
+  EXPECT_FALSE(tokens.userOf(expired, store)) << "an expired token must be rejected";
   EXPECT_TRUE(tokens.isKnown(expired));
   EXPECT_FALSE(tokens.userOf(expired, store));
 }

@@ -39,7 +39,8 @@ TEST(JointConfig, IsNotTheMajorityOfTheUnion) {
 TEST(JointConfig, OutsideOfAChangeIsItsIncomingHalf) {
   const JointConfig voters = {{1, 2, 3}, {}};
   EXPECT_FALSE(voters.isJoint());
-  EXPECT_EQ(voters.committedIndex([](NodeId id) { return Index{id}; }), 2U);
+  EXPECT_EQ(voters.committedIndex([](NodeId id) { return Index{id}; }), 2U)
+      << "an empty outgoing half must not hold back the commit index";
 }
 
 TEST(JointConfig, WithoutVotersAgreesWithEverything) {

@@ -22,7 +22,8 @@ using enum raft::quorum::VoteResult;
 
 TEST(MajorityConfig, KeepsItsVotersAscendingAndOnce) {
   MajorityConfig voters = {3, 1, 2, 3};
-  EXPECT_EQ(voters.ids(), (std::vector<NodeId>{1, 2, 3}));
+  EXPECT_EQ(voters.ids(), (std::vector<NodeId>{1, 2, 3}))
+      << "each voter must be listed once, or its vote counts twice";
   voters.insert(2);
   voters.insert(0x10);
   voters.insert(4);

@@ -158,8 +158,10 @@ TEST(Progress, MatchOnlyGrowsAndPushesNext) {
   for (const Case& c : cases) {
     SCOPED_TRACE(c.answered);
     Progress progress = probing(3, 5);
-    EXPECT_EQ(progress.maybeUpdate(c.answered), c.news);
-    EXPECT_EQ(progress.match(), c.match);
+    EXPECT_EQ(progress.maybeUpdate(c.answered), c.news)
+        << "only an acknowledgement above the match index is an update";
+    EXPECT_EQ(progress.match(), c.match)
+        << "the match index must be the highest acknowledged index";
     EXPECT_EQ(progress.next(), c.next);
   }
 }

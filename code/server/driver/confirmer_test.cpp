@@ -50,7 +50,8 @@ TEST_F(Confirms, AReadAfterAQuorumAcksALaterHeartbeat) {
   ASSERT_TRUE(ask());
   EXPECT_TRUE(answer(sent_[0]));
   EXPECT_TRUE(answer(sent_[1]));
-  EXPECT_EQ(confirmed_, Indexes{10}) << "both responses precede the second read";
+  EXPECT_EQ(confirmed_, Indexes{10})
+      << "a heartbeat that was sent before a read must not confirm that read";
   answer(sent_[3]);
   EXPECT_EQ(confirmed_, (Indexes{10, 12}));
 }

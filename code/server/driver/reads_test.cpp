@@ -75,7 +75,8 @@ TEST(Reads, IgnoreALateResponseToAnEarlierBatch) {
   reads.confirm({.index = 3, .requestCtx = *slow});
   reads.apply(9);
   EXPECT_EQ(one.reads, 1);
-  EXPECT_EQ(two.reads, 0);
+  EXPECT_EQ(two.reads, 0)
+      << "a response to an earlier batch must not confirm a later read";
 }
 
 // Their clients have timed out. Without a quorum, the reads would accumulate.

@@ -49,7 +49,8 @@ TEST(TermWaits, AreOverWhenAnEntryOfALaterTermIsApplied) {
   const auto alsoTwo = waits.add(2);
   const auto three = waits.add(3);
   waits.trigger(2);
-  EXPECT_FALSE(isOver(two));
+  EXPECT_FALSE(isOver(two))
+      << "a proposal of term 2 can still commit until a later term's entry is applied";
   waits.trigger(3);
   EXPECT_TRUE(isOver(two));
   EXPECT_TRUE(isOver(alsoTwo));

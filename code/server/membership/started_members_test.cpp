@@ -79,7 +79,8 @@ TEST_F(ServersWithWholeLogs, ReportStartedMembersFromUnappliedEntries) {
   ASSERT_TRUE(eventually([&] { return infoOf(1, 4).isLearner; }));
   EXPECT_EQ(
       isMemberBootstrapped(founders_, {.id = 4, .clusterId = 7}, {.urls = {urls_[4]}}),
-      Result<bool>(true));
+      Result<bool>(true))
+      << "a member counts as started even if that entry is not applied yet";
 }
 
 }  // namespace

@@ -52,7 +52,8 @@ TEST(Member, HasEachNoteOnceHoweverOftenItStarts) {
   MemoryDisk disk;
   for (Index i = 1; i <= 40; ++i) {
     Running member(disk);
-    EXPECT_EQ(member.notes.save(), notesTo(i - 1));
+    EXPECT_EQ(member.notes.save(), notesTo(i - 1))
+        << "a restart must apply every committed entry exactly once";
     member.add(note(i));
   }
   EXPECT_LT(disk.names()->size(), 10U) << "old files must be removed";
@@ -97,7 +98,8 @@ TEST(PowerCut, DuringTheFirstStartAllowsANewBootstrap) {
       disk.powerCuts([](MemoryDisk& after) {
         Running again(after);
         again.add("a");
-        EXPECT_EQ(again.notes.save(), "a\n");
+        EXPECT_EQ(again.notes.save(), "a\n")
+            << "a member whose first start was interrupted must bootstrap again";
       });
     });
     ASSERT_FALSE(carryOut(node, member, [](const raftpb::Message&) {}));
@@ -130,7 +132,8 @@ TEST(PowerCut, LeavesAllButTheLastConfChangeCommitted) {
         const Member found = *Member::open(after, 3, again, kSmall);
         const auto log = found.config().storage;
         if (log->lastIndex() < 5) return;
-        EXPECT_GE(log->initialState().hardState.commit, 4U);
+        EXPECT_GE(log->initialState().hardState.commit, 4U)
+            << "a restart must treat all but the last membership change as committed";
         ++both;
       });
     });
@@ -185,7 +188,9 @@ TEST(PowerCut, KeepsSnapshotsTakenAfterATornWrite) {
     ASSERT_FALSE(carryOut(node, member, [](const raftpb::Message&) {}));
   }
   const auto again = Member::open(disk, 3, notes, kEachEntry);
-  ASSERT_TRUE(again) << again.error().message();
+  ASSERT_TRUE(again)
+      << "a member must restart from the snapshots that it took after a torn write: "
+      << again.error().message();
   EXPECT_EQ(again->config().storage->snapshot()->metadata.index, 39U);
 }
 

@@ -220,13 +220,16 @@ TEST(Witness, KeepsTheLeadersDatabaseThroughAPowerCut) {
   const auto expectAll = [&](fs::MemoryDisk& after) {
     Witness nothing;
     const auto again = Member::open(after, 2, nothing, limits);
-    ASSERT_TRUE(again) << again.error().message();
+    ASSERT_TRUE(again) << "the witness must restart after any power cut: "
+                       << again.error().message();
     const auto snapshot = again->config().storage->snapshot();
     EXPECT_GE(snapshot->metadata.index, promised);
     if (snapshot->metadata.index == 0) return;
     const auto state = snap::openState(after, snapshot->metadata);
-    ASSERT_TRUE(state && *state);
-    EXPECT_EQ(*(*state)->read(0, kPage * 3), databaseOf(2));
+    ASSERT_TRUE(state && *state)
+        << "the database of an acknowledged snapshot must survive a power cut";
+    EXPECT_EQ(*(*state)->read(0, kPage * 3), databaseOf(2))
+        << "the database must be durable before its snapshot is acknowledged";
   };
   Member member = *Member::open(disk, 2, witness, limits);
   StateFiles files(disk, member.config().storage, {});

@@ -156,7 +156,8 @@ class Servers : public testing::Test {
     EXPECT_EQ(server(ill).ended().recv(),
               Error(std::make_error_code(std::errc::io_error)));
     (void)csp::after(std::chrono::milliseconds(50)).recv();  // time for a wrong commit
-    EXPECT_EQ(lines(lead).find("beer"), std::string::npos);
+    EXPECT_EQ(lines(lead).find("beer"), std::string::npos)
+        << "the entry committed although the follower's fsync had failed";
     kill(ill);
   }
   // Adds `id` as a learner without starting it.

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/loop_limit_test.hpp"
 #include "fs/memory_disk.hpp"
 #include "server/examples/notes.hpp"
 #include "server/storage/member.hpp"
@@ -52,7 +53,9 @@ class ThreeMembers : public testing::Test {
   // Processes Readies and delivers messages until no member has a Ready.
   void settle() {
     std::vector<Message> waiting;
+    base::LoopLimit limit("the members must not exchange messages forever");
     do {
+      ++limit;
       for (const Message& m : std::exchange(waiting, {})) {
         if (up_.contains(m.to)) std::ignore = node(m.to).step(m);
       }
@@ -163,7 +166,8 @@ TEST_F(ThreeMembers, TermIsNotBelowTheLastEntrysAfterAPowerCut) {
       disk(2).powerCuts([](fs::MemoryDisk& after) {
         Running again(after, 2);
         const auto log = again.member.config().storage;
-        EXPECT_GE(again.node.term(), *log->term(log->lastIndex()));
+        EXPECT_GE(again.node.term(), *log->term(log->lastIndex()))
+            << "a restarted node's term must not be below the term of its last entry";
       });
     });
     const auto entry =
@@ -192,7 +196,8 @@ TEST_F(ThreeMembers, RestoreTheMembershipAfterARestart) {
   }
   settle();
   for (const NodeId id : {1U, 2U}) {
-    EXPECT_EQ(node(id).members().voters.ids(), (std::vector<NodeId>{1, 2})) << id;
+    EXPECT_EQ(node(id).members().voters.ids(), (std::vector<NodeId>{1, 2}))
+        << "a snapshot must restore the current voters on node " << id;
     EXPECT_FALSE(member(id).isRemoved());
   }
 }

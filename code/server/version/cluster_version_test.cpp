@@ -46,7 +46,8 @@ TEST(ClusterVersion, IsUnknownWhileAMemberIsUnreachable) {
   const Old silent(R"({"etcdserver":[]})");
   const MemberInfo absent{.peerUrls = {"http://127.0.0.1:1"}};
   for (const MemberInfo& other : {strange.member(), silent.member(), absent}) {
-    EXPECT_EQ(decideClusterVersion({newer.member(), other}, {}), std::nullopt);
+    EXPECT_EQ(decideClusterVersion({newer.member(), other}, {}), std::nullopt)
+        << "the cluster version must not be decided while a member's version is unknown";
   }
 }
 

@@ -51,7 +51,9 @@ TEST(Versions, StayWhenTheLastEtcdHasLeft) {
   const Versions known{{3, 5}, {kUpdated, kUpdated}};
   EXPECT_EQ(naiveClusterVersion(known), (Version{3, 6})) << "etcd 3.5 is locked out";
   EXPECT_FALSE(known.nextClusterVersion());
-  EXPECT_EQ(known.serverVersionForPeers(), "3.5.0+raftetcd");
+  EXPECT_EQ(known.serverVersionForPeers(), "3.5.0+raftetcd")
+      << "a member must keep reporting the cluster's version, so that etcd 3.5 can "
+         "rejoin";
   EXPECT_EQ(known.clusterVersionForPeers(), "3.5.0");
 }
 
