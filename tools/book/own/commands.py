@@ -17,6 +17,7 @@ from book.exercises.judge import Verdict
 from book.own import folder, layout, report, run_tests, steps, stubbing, symbols
 from book.own.folder import Folder
 from book.own.merge import is_written
+from book.own.suspects import Search
 from weave import story
 from weave.errors import did_you_mean
 from weave.trees.emit import SOURCES
@@ -48,7 +49,7 @@ def advance(own: Folder, force: bool) -> None:
         )
     _require_no_conflicts(own)
     if not force:
-        _require_passing_tests(own, _run_stage_tests(own))
+        _require_passing_tests(own, _run_stage_tests(run_tests.Mirror(own)))
     with terminal.Step(f"Advancing {shown(own.path)} to {stages[own.stage.number]}"):
         changes = steps.advance(own)
     terminal.line()
@@ -80,9 +81,10 @@ def _report(own: Folder, changes: steps.Changes) -> None:
 
 def check(own: Folder, everything: bool, only: str) -> bool:
     _require_no_conflicts(own)
-    results = _run_stage_tests(own, everything, only)
+    mirror = run_tests.Mirror(own)
+    results = _run_stage_tests(mirror, everything, only)
     terminal.line()
-    report.print_results(own, results, whole=bool(only))
+    report.print_results(own, results, bool(only), Search(mirror.probes, mirror.failed))
     return all(result.passed for result in results)
 
 
@@ -162,9 +164,13 @@ def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited:
     terminal.line(f"Copied the book's version into {shown(file)}: {listed}.")
 
 
-def _run_stage_tests(own: Folder, everything: bool = False, only: str = "") -> list[Verdict]:
+def _run_stage_tests(
+    mirror: run_tests.Mirror, everything: bool = False, only: str = ""
+) -> list[Verdict]:
+    own = mirror.folder
     with terminal.Step(f"Checking {own.stage} in {shown(own.path)}") as step:
-        results = list(run_tests.run(own, run_tests.suites(own, everything, only), only, step.at))
+        tests = run_tests.suites(own, everything, only)
+        results = list(run_tests.run(mirror, tests, only, step.at))
         step.ok = all(result.passed for result in results)
         step.note = "passed" if step.ok else "not yet"
     return results

@@ -7,6 +7,7 @@ listed in the order in which the book teaches them; see goals.py.
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
@@ -74,10 +75,16 @@ def in_order(stage: Stage, failures: list[Failure]) -> list[Failure]:
     return sorted(failures, key=lambda one: goals.goal_of(stage, one.test))
 
 
-def by_goal(stage: Stage, failures: list[Failure], whole: bool) -> list[str]:
+def by_goal(
+    stage: Stage,
+    failures: list[Failure],
+    whole: bool,
+    pointer: Callable[[Failure], list[str]] | None = None,
+) -> list[str]:
     """Returns the report's lines: the first failure of each goal (a group of related tests), and
     the names of the goal's other failed tests, so that a bug in one goal cannot hide a bug in
-    another. With `whole`, describes every distinct failure."""
+    another. With `whole`, describes every distinct failure. `pointer` returns the lines that say
+    where the cause of a described failure is."""
     lines: list[str] = []
     groups = groupby(in_order(stage, failures), key=lambda one: goals.goal_of(stage, one.test)[0])
     for number, (goal, members) in enumerate(groups):
@@ -88,12 +95,12 @@ def by_goal(stage: Stage, failures: list[Failure], whole: bool) -> list[str]:
             shown = shown[: 1 if number < MAX_GOALS else 0]
         lines.append(f"Goal: {goal.title}")
         for one in shown:
-            lines += described(one)
+            lines += described(one) + (pointer(one) if pointer else [])
         others = [one.test for one in group if one not in shown]
         lines += [f"✗ {test}" for test in others[: len(others) if whole else MAX_NAMES]]
         if not whole and others[MAX_NAMES:]:
             lines.append(f"    … and {len(others) - MAX_NAMES} more")
-        reading = to_read(stage, group[0])
+        reading = [] if pointer and shown else to_read(stage, group[0])
         lines += [*(reading if shown else reading[:2]), ""]
     return lines
 
@@ -104,11 +111,12 @@ def described(failure: Failure) -> list[str]:
 
 
 def to_read(stage: Stage, failure: Failure) -> list[str]:
-    """Returns two lines for each passage that specifies what the failed test needs."""
+    """Returns two lines for each passage that specifies what the failed test needs. Only a stub is
+    named, because the other functions of these passages may be correct, or the book's."""
     stub = failure.stub
     found = goals.reading_for_stub(stage, stub) if stub else goals.reading(stage, failure.test)
     lines = []
     for passage, names in found.items():
-        listed = ", ".join(names[:MAX_NAMES]) + (", …" if names[MAX_NAMES:] else "")
-        lines += [f"    {listed}: see {passage.title}", f"      {passage.address}"]
+        see = f"{names[0]}: see" if stub else "See"
+        lines += [f"    {see} {passage.title}", f"      {passage.address}"]
     return lines

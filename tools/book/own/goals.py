@@ -59,16 +59,17 @@ def reading(stage: Stage, test: str) -> Reading:
     at = story.load().stages[min(goal.stage, stage.number) - 1]
     found: Reading = {}
     for path, name in _named(at, goal.functions) or _exercised(at, _test(stage, test), stage):
-        changed = passages.find(at, path, name, "grow")
-        # A folded excerpt does not explain the change.
-        is_explained = changed and not changed.folded
-        if (
-            passage := changed.passage
-            if changed and is_explained
-            else passages.find_introduction(at, path, name)
-        ):
+        if passage := passage_of(at, path, name):
             found.setdefault(passage, []).append(name.rpartition("::")[2])
     return dict(sorted(found.items(), key=lambda pair: -len(pair[1]))[:MAX_PASSAGES])
+
+
+def passage_of(stage: Stage, path: str, name: str) -> Passage | None:
+    """Returns the passage that explains how `stage` changes a function, or else introduces it."""
+    changed = passages.find(stage, path, name, "grow")
+    if changed and not changed.folded:  # a folded excerpt does not explain the change
+        return changed.passage
+    return passages.find_introduction(stage, path, name)
 
 
 def reading_for_stub(stage: Stage, name: str) -> Reading:

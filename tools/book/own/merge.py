@@ -90,8 +90,12 @@ def merge_body(old: Function | None, written: Function, new: Function, book: str
     if old and layout.equal_ignoring_whitespace(written.body, old.body):
         return new.body
     merged = _lines(old.body if old else "", written.body, new.body, book)
-    # A body starts right after its brace, but a conflict marker must start a line.
-    return f"\n{merged}" if merged.startswith(CONFLICT) else merged
+    if CONFLICT not in merged:
+        return merged
+    # Lines of differently structured bodies do not correspond, so each side is a whole body.
+    yours, theirs = (one.body.removeprefix("\n").rstrip() for one in (written, new))
+    indent = new.body[len(new.body.rstrip(" ")) :]
+    return f"\n{CONFLICT}{YOURS}\n{yours}\n{MIDDLE}\n{theirs}\n{END}{book}\n{indent}"
 
 
 def without_bodies(text: str, functions: dict[str, Function]) -> str:

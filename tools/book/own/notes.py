@@ -24,8 +24,7 @@ def stub_notes(stage: Stage, path: str, function: Function) -> list[str]:
     lines = [*textwrap.wrap(f"See {passage.title}:", WIDTH), f"  {passage.address}"]
     # List the helpers that the book's version calls. Later stages extend those helpers, so a
     # reader's version that bypasses them would fail later tests.
-    called = set(re.findall(r"(\w+)\(", messages.without_messages(function.body)))
-    if helpers := sorted((called - CONTAINER_METHODS) & _helpers(stage.name, room_of(path))):
+    if helpers := helpers_of(stage, path, function):
         lines += textwrap.wrap(f"Build on: {', '.join(helpers)}.", WIDTH, subsequent_indent="  ")
     if logged := messages.log_statements(function.body):
         lines.append("Tests compare the log with etcd's, so write these messages:")
@@ -34,6 +33,12 @@ def stub_notes(stage: Stage, path: str, function: Function) -> list[str]:
         lines.append("The book's version uses these strings, on which tests may depend:")
         lines += [f'  "{text}"' for text in texts]
     return [f"// {text}" for text in lines]
+
+
+def helpers_of(stage: Stage, path: str, function: Function) -> list[str]:
+    """Returns the book's functions of the same module that `function` calls."""
+    called = set(re.findall(r"(\w+)\(", messages.without_messages(function.body)))
+    return sorted((called - CONTAINER_METHODS) & _helpers(stage.name, room_of(path)))
 
 
 @cache

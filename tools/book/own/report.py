@@ -5,15 +5,17 @@ from __future__ import annotations
 import re
 from collections import Counter
 from dataclasses import replace
+from functools import partial
 from itertools import groupby
 
 from book.common import terminal
 from book.common.paths import shown
 from book.exercises import loop
 from book.exercises.judge import Verdict
-from book.own import bodies, callers, failures, goals, passages, steps, stubbing
+from book.own import bodies, callers, failures, goals, passages, pointers, steps, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
+from book.own.suspects import Search
 
 MAX_LISTED = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
@@ -21,7 +23,9 @@ STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
 MAX_PASSED = 30  # the most passing tests that are listed by name with --filter
 
 
-def print_results(own: Folder, results: list[Verdict], whole: bool) -> None:
+def print_results(
+    own: Folder, results: list[Verdict], whole: bool, search: Search | None = None
+) -> None:
     """Reports the failures in code that the reader has written, and then the next stub to fill.
     With `whole`, reports every different failure in full."""
     if broken := [result for result in results if result.broken]:
@@ -33,7 +37,8 @@ def print_results(own: Folder, results: list[Verdict], whole: bool) -> None:
     failed = failures.parse([text for result in results for text in result.lines])
     real_failures = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
-    _lines(failures.by_goal(own.stage, real_failures, whole))
+    pointer = partial(pointers.lines, own, search) if search else None
+    _lines(failures.by_goal(own.stage, real_failures, whole, pointer))
     _stubs(own, stopped, whole)
     passed = [name for result in results for name, ok in result.parts.items() if ok]
     if whole and len(passed) <= MAX_PASSED:

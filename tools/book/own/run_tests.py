@@ -3,19 +3,22 @@
 from __future__ import annotations
 
 from collections.abc import Iterator
+from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
+from book.common import process
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import judge, workspace
 from book.exercises.build_tree import sync_files
-from book.own import layout, stubbing
+from book.own import layout, probes, stubbing
 from book.own.folder import Folder
 from weave import story
 from weave.cpp import testcases
 from weave.digests import digest
+from weave.files import write_if_changed
 from weave.lint.rooms import ROOMS, room_of
 from weave.locks import exclusive
 
@@ -56,19 +59,28 @@ def pattern(names: list[str]) -> str:
 
 class Mirror:
     """A copy of the reader's tree in build/. It gives CMake a path without special characters, lets
-    ccache reuse the stages' objects, and keeps build files out of the reader's folder."""
+    ccache reuse the stages' objects, and keeps build files out of the reader's folder. The
+    copy's functions have probes; see probes.py."""
 
     def __init__(self, folder: Folder, tree: Path | None = None) -> None:
         self.folder = folder
         # The path is as deep as a stage's tree, because ccache compares relative paths.
         self.tree = tree or BUILD_DIR / digest(str(folder.path.resolve()))[:10]
         self.build_dir = self.tree / "b"
+        self.probes: list[probes.Probe] = []
+        self.failed: dict[str, Path] = {}  # the program of each test that failed
+        # The probes for which the book's body did not compile in an earlier build.
+        self._record = self.tree / "incompatible.txt"
+        recorded = self._record.read_text(encoding="utf-8") if self._record.exists() else ""
+        self._incompatible = set(recorded.split())
 
     def sync(self) -> None:
         files = {path: self.folder.text(path) for path in self.folder.reference()}
         existing = {path: text for path, text in files.items() if text is not None}
-        stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT}
-        sync_files(self.tree, existing | self.folder.sources() | stub_header)
+        stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT + probes.HEADER_TEXT}
+        sources = self.folder.sources()
+        self.probes = list(probes.find(self.folder, sources, self._incompatible))
+        sync_files(self.tree, existing | probes.inserted(sources, self.probes) | stub_header)
 
     def configure(self) -> None:
         """Files that the reader edits are compiled separately, and the others as a unity build."""
@@ -93,9 +105,20 @@ class Mirror:
             stubbing.new_names(path, book, before)
         )
 
+    def compile(self, targets: list[str], progress: cmake.Tell | None = None) -> process.Done:
+        """Builds `targets`. The errors in the result are the reader's, and never a probe's."""
+        while not (done := cmake.build(self.build_dir, targets, progress, keep_going=True)).ok:
+            incompatible = probes.incompatible_in(done.output, self.probes)
+            if not incompatible:
+                return replace(done, output=probes.INSERTED.sub("", done.output))
+            self._incompatible |= incompatible
+            self.sync()
+        write_if_changed(self._record, "\n".join(sorted(self._incompatible)))
+        return done
+
     def build(self, module: str, progress: cmake.Tell | None = None) -> judge.Message:
         name = f"{module}_test"
-        done = cmake.build(self.build_dir, [name], progress, keep_going=True)
+        done = self.compile([name], progress)
         errors = cmake.complaints(done.output)
         return judge.built(errors, self.build_dir / name if done.ok else None)
 
@@ -106,11 +129,10 @@ class Mirror:
 
 
 def run(
-    folder: Folder, tests: dict[str, list[str]], only: str, progress: cmake.Tell | None
+    mirror: Mirror, tests: dict[str, list[str]], only: str, progress: cmake.Tell | None
 ) -> Iterator[judge.Verdict]:
     """Yields the test result of each module in dependency order, until a module fails to
     compile."""
-    mirror = Mirror(folder)
     with exclusive(mirror.tree.with_suffix(".lock")):
         mirror.sync()
         mirror.configure()
@@ -120,6 +142,7 @@ def run(
                 mirror.names(),
                 only or pattern(names),
             )
+            mirror.failed |= dict.fromkeys(result.failed, mirror.build_dir / f"{module}_test")
             yield result
             if result.broken:
                 return

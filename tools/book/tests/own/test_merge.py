@@ -43,6 +43,15 @@ def test_a_function_that_both_have_changed_shows_both_texts():
     )
 
 
+def test_each_side_of_a_conflict_is_a_whole_body():
+    before = readers_file(new="one();\n  two();\n  three();\n  return a;")
+    yours = before.replace("one()", "mine()").replace("return a", "return +a")
+    after = before.replace("return a", "return a + 1")
+    text = merge(before, yours, after, BOOK).text
+    conflict = re.compile(r"<{7} yours\n(.*)={7}\n(.*)>{7} [^\n]*\n", re.DOTALL)
+    assert (conflict.sub(r"\1", text), conflict.sub(r"\2", text)) == (yours, after)
+
+
 def test_an_unedited_function_gets_the_books_new_body():
     after = FILE.replace("return a;", "return a + 1;")
     assert merge(

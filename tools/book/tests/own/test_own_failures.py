@@ -51,7 +51,7 @@ def test_a_voting_bug_does_not_hide_behind_other_failures(own, capsys):
     others = ["MessageKinds.ThreeTypesMeanTheSameInEveryTerm", "Validate.NamesWhatIsWrong", ALONE]
     output = printed(own, capsys, [f"✗ {test}   {test} is wrong" for test in (*others, VOTE)])
     assert output.index(f"{ALONE} is wrong") < output.index(f"{VOTE} is wrong")
-    assert re.search(r"canVoteFor: see .*\n.*elections.html#step-4-", output)
+    assert re.search(r"See .*\n.*elections.html#step-4-", output)
     assert all(test in output for test in others)
 
 
