@@ -261,6 +261,16 @@ function buildError(title, output, world) {
   ]);
 }
 
+// An invariant's name, with any separators. The prefix may be missing if nothing else is written.
+const INVARIANT = /\bINV(?!ariant)(?:(?!\bINV)\D){2,24}\d+|^(?!.*\bINV)[a-z]\D*\d+$/gi;
+
+/** Reduces an invariant's name to its letters and digits, without the prefix. */
+const invariantKey = (name) => name.toLowerCase().replace(/^inv|[\W_]/g, "");
+
+/** Returns the accepted invariants in a form that `judge` can compare but students cannot read. */
+export const hiddenInvariants = (names, hide) =>
+  linesOf(names).map(invariantKey).map(hide).join("\n");
+
 /** Checks that a Hunt's answer names an invariant, and only invariants that the bug violates. */
 function checkInvariant(accepted, typed, hide = (name) => name) {
   const answer = typed.normalize("NFKC");
@@ -269,9 +279,16 @@ function checkInvariant(accepted, typed, hide = (name) => name) {
   const others = linesOf(answer).filter((text) => !/^\s*(#|broken invariant:)/i.test(text));
   const line = afterColon ?? others.join(" ");
   const bare = line.replace(/^[^\w]+|[^\w]+$/g, ""); // quotes, or a full stop
-  const isAccepted = (name) => linesOf(accepted.toLowerCase()).includes(hide(name.toLowerCase()));
-  const wrong = (line.match(/\bINV-\w+-\d+\b/gi) ?? [bare]).find((name) => !isAccepted(name));
+  const keys = linesOf(accepted).map(invariantKey);
+  const names = bare.match(INVARIANT);
+  const wrong = (names ?? [bare]).find((name) => !keys.includes(hide(invariantKey(name))));
   if (wrong === undefined) return part(_("the invariant is named"), true);
+  if (wrong && !names)
+    return part(_("the invariant is named"), false, [
+      _("{given} is not an invariant's name; copy a name that begins with INV- from the chapter", {
+        given: wrong,
+      }),
+    ]);
   const why = wrong
     ? _("{given} is not an invariant that the bug violates", { given: wrong.toUpperCase() })
     : _(

@@ -151,7 +151,7 @@ def _hash_answer(exercise: Exercise, request: dict[str, Any], answer: str) -> No
     """Replaces an answer with a salted hash, which the checker can compare but students cannot
     read."""
     request["salt"] = digest(exercise.id, *workspace.starter(exercise).values())
-    hidden = {"says": request[answer], "salt": request["salt"]}
+    hidden = {answer: request[answer], "salt": request["salt"]}
     request[answer] = checker.send_request({"way": "hide", "exercise": hidden}).text()
 
 

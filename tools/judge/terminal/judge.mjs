@@ -13,7 +13,7 @@
 import { createHash } from "node:crypto";
 import { createInterface } from "node:readline";
 import { carried, missingBases, updated } from "../carry.js";
-import { judge, survivors } from "../code.js";
+import { hiddenInvariants, judge, survivors } from "../code.js";
 import { compose, runProgram } from "../compose.js";
 import { hidden, predict } from "../predict.js";
 import { Unbalanced, solved } from "../steps.js";
@@ -23,9 +23,11 @@ import { Program, endAll } from "./program.mjs";
 
 const WAYS = {
   predict: ({ exercise, files }) => predict(exercise, files, saltedHash(exercise.salt)),
-  hide: ({ exercise }) => ({
+  hide: ({ exercise: { says, invariant, salt } }) => ({
     passed: true,
-    lines: [hidden(exercise.says, saltedHash(exercise.salt))],
+    lines: [
+      invariant ? hiddenInvariants(invariant, saltedHash(salt)) : hidden(says, saltedHash(salt)),
+    ],
   }),
   compose: async ({ exercise, files }) =>
     compose(new NativeNode((await build("")).program), exercise, files),

@@ -85,6 +85,17 @@ test("a Hunt accepts each invariant that its bug violates, and no list with anot
     assert.match((await check(names)).lines[0], / INV-LOG-12 is not an invariant that the bug/);
 });
 
+test("a Hunt compares only the letters and digits of an invariant's name", async () => {
+  const exercise = { ...hunt, invariant: "INV-JOIN_ETCD-1" };
+  const check = (name) => judge(exercise, { "answer.txt": name }, world({}));
+  const slips = ["INV-JOIN-ETCD-1", "INV - JOIN_ETCD - 1", "inv–join etcd–1", "INVJOINETCD1"];
+  for (const name of [...slips, "JOIN_ETCD-1", "an invalid version breaks INV_JOIN_ETCD_1"])
+    assert.ok((await check(name)).passed, name);
+  for (const name of ["INV-JOIN-ETCD-11", "INV-JOIN_ETCD-1, INV JOIN ETCD 2"])
+    assert.match((await check(name)).lines[0], /is not an invariant that the bug violates/);
+  assert.match((await check("INV-JOIN_ETCD")).lines[0], /is not an invariant's name/);
+});
+
 test("a byte order mark before a correct answer is ignored", () => {
   const exercise = { says: "one\ntwo\n", whose: "the program" };
   assert.ok(predict(exercise, { "answer.txt": "\uFEFFone\ntwo\n" }).passed);

@@ -69,6 +69,18 @@ def test_a_handout_has_a_hash_for_each_invariant_of_a_hunt():
     assert len(set(request["invariant"].split())) == 3 and "INV" not in request["invariant"].upper()
 
 
+def test_a_handout_accepts_an_invariant_with_other_separators(tmp_path):
+    request = judge.question_of(HUNT)
+    kit._hash_answer(HUNT, request["exercise"], "invariant")
+    program = tmp_path / "passes"
+    report = json.dumps({"testsuites": [{"testsuite": [{}]}]})
+    program.write_text(f"#!/bin/sh\nprintf 'A.\\n  B\\n'; echo '{report}' >report.json\n")
+    program.chmod(0o755)
+    for name, is_right in (("INV-WATCH-1", True), ("inv watch_1", True), ("INV-WATCH-11", False)):
+        answer = request | {"files": {"answer.txt": name}}
+        assert judge.send_request(answer, lambda _: judge.built("", program)).passed == is_right
+
+
 def test_a_hunt_accepts_only_invariants_that_the_book_has_stated_by_its_stage():
     text = "".join(file.read_text("utf-8") for file in ROOT.glob("chapters/*.rst"))
     stated, outline = set(re.findall(r"invariant:: (\S+)", text)), story.load()
