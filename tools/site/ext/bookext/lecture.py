@@ -98,7 +98,7 @@ class Run(SphinxDirective):
 def select(page: nodes.Element) -> list[Slide]:
     top = next(page.findall(nodes.section))
     title, shown, notes = _parts(top)
-    found = [Slide("first", title, shown[:1], notes)]
+    found = [Slide("first", title, shown[:2], notes)]  # the subtitle and the credit
     for section in top.findall(nodes.section, include_self=False):
         title, shown, notes = _parts(section)
         if shown:

@@ -2,8 +2,9 @@
 //
 //   node record.mjs SCRIPT PROGRAM...
 //
-// A script has the commands of Script, below, and timeout, deliver, ask, restart, read, write, cas
-// and retry of js/evening/probes/commands.js. Unlike a probe, the run goes on after a broken rule.
+// A script has the commands of Script, below, and timeout, deliver, ask, hold, release, shorten,
+// read, write, cas and retry of js/evening/probes/commands.js.
+// Unlike a probe, the run goes on after a broken rule.
 import { Requests } from "../js/animation/requests.js";
 import { Run } from "../js/animation/run.js";
 import { Hosts } from "../js/evening/hosts.js";

@@ -27,6 +27,9 @@ for (const [name, isHarmed, right = name] of [
   ["votes", hasTwoLeaders],
   ["reply", confirmsOneCopy],
   ["append", logsDiffer],
+  ["late", lacksCommitted],
+  ["unchecked", lacksCommitted],
+  ["stale", (frame) => !reads("“value 4”")(frame)],
   ["restriction", lacksCommitted],
   ["commit", lacksCommitted],
   ["restart", hasTwoLeaders],
@@ -39,6 +42,10 @@ for (const [name, isHarmed, right = name] of [
 
 test("entries with the same index and term show the commands that each node reported", () => {
   assert.deepEqual(still("order-wrong").nodes.map(commands), ["x=1 x=2", "x=1 x=2", "x=2 x=1"]);
+});
+
+test("the election opens on the leader's crash", () => {
+  assert.equal(still("election-right", "start").nodes[0].state, "down");
 });
 
 test("a question shows the state before the deciding message, and that message", () => {
