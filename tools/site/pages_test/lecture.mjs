@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import { hasProduct } from "./manifest.mjs";
+import { clicks, printedPages, printsHint, show, speaks } from "./presenting.mjs";
 
 const DECK = "slides/raft-in-80-minutes.html";
 const SMALLEST_TEXT = 21; // pixels on a slide
@@ -17,6 +18,9 @@ export async function checkLecture({ check, open, browser, root }, edition = "")
     });
   await served("every slide fits, in large type", "", fits);
   await served("every run steps to the picture on its slide", "", steps);
+  await served("a clicker plays every run", "", clicks);
+  await served("the speaker's window drives the projector", "", speaks);
+  await served("plain printing says how to print", "", printsHint);
   await served("it prints one page per slide", "?print-pdf", prints);
   if (!(await hasProduct(root, "node"))) return;
   await served("a crashed leader is replaced", "", crashes);
@@ -31,12 +35,6 @@ export async function checkLecture({ check, open, browser, root }, edition = "")
     await context.close();
   });
 }
-
-const show = (part) =>
-  part.evaluate((shown) => {
-    window.Reveal.slide(window.Reveal.getIndices(shown.closest("section")).h);
-    return window.slideReady();
-  });
 
 async function fits(page) {
   for (const slide of await page.locator(".slides > section").all()) {
@@ -88,8 +86,7 @@ async function crashes(page) {
 
 async function prints(page) {
   await page.locator(".pdf-page").first().waitFor();
-  const pdf = await page.pdf({ preferCSSPageSize: true });
-  const pages = pdf.toString("latin1").match(/\/Type \/Page\b/g).length;
+  const pages = await printedPages(page);
   const slides = await page.locator(".slides section").count();
   assert(pages === slides, `${slides} slides take ${pages} pages`);
 }

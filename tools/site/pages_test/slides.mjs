@@ -1,5 +1,6 @@
 // Checks in every deck that each slide holds its content at a readable size, and that runs play.
 import { axe } from "./axe.mjs";
+import { clicks, speaks } from "./presenting.mjs";
 
 /** The smallest type in pixels, and the share of its box's width or height that a drawing fills. */
 const LEAST = { text: 20, code: 15, label: 9, filled: 0.6 };
@@ -22,6 +23,16 @@ export async function checkSlides({ check, open }, chapters) {
       return [...complaints, ...found].filter(Boolean).slice(0, 3).join("; ");
     });
   }
+  // The first of these decks has scenes, and the second has recorded runs.
+  for (const path of ["slides/what-raft-is-for.html", "slides/evening-elections.html"])
+    await check(`presenting ${path}`, async () => {
+      const { page, complaints, close } = await open(path);
+      await page.waitForFunction(() => window.Reveal?.isReady());
+      await speaks(page);
+      await clicks(page);
+      await close();
+      return complaints.join("; ");
+    });
 }
 
 /** The lecturer crashes a node on a slide, and can then turn the slide with the space bar. */

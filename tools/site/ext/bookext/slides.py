@@ -35,7 +35,13 @@ FOLDER = "slides"
 REVEAL = ("reveal.js", "reveal.css", "plugin/notes.js")
 SHEETS = ("fonts.css", "pygments.css", "weave.css", "walk.css", "picture.css", "reveal/reveal.css")
 SLIDE_SHEETS = ("slides/colours.css", "slides/slides.css", "slides/stage.css")
-SCRIPTS = ("reveal/reveal.js", "reveal/notes.js", "slides/stage.js", "slides/slides.js")
+SCRIPTS = (
+    "reveal/reveal.js",
+    "reveal/notes.js",
+    "slides/stage.js",
+    "slides/slides.js",
+    "slides/presenting.js",
+)
 PLAYERS = {
     "<raft-scene": "play/start.js",
     "<cluster-run": "play/animation/start.js",
@@ -158,12 +164,14 @@ def page(title, body, metatags, language="en", own_sheets=()):
     sheets = "".join(f'<link rel="stylesheet" href="../_static/{name}">' for name in styles)
     scripts = "".join(f'<script src="../_static/{name}"></script>' for name in classic)
     scripts += "".join(f'<script type="module" src="../_static/{s}"></script>' for s in players)
+    hint = _("To print the slides, open this address, and print again:")
     return (
         f'<!doctype html><html lang="{language.replace("_", "-")}"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
         f"<title>{escape(title)}</title>{metatags}"
         f'<link rel="icon" href="../_static/favicon.svg">{sheets}</head><body>'
         f'<div class="reveal"><div class="slides">{body}</div></div>'
+        f'<p class="s-print-hint" hidden>{hint} <code></code></p>'
         f"{scripts}</body></html>\n"
     )
 

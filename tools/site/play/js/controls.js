@@ -36,6 +36,7 @@ export class Controls {
     this.position = 0;
     this.length = 0;
     this.timer = 0;
+    this.stopAt = Infinity;
     /** The main button's text at the end of a run that cannot go on. */
     this.again = _("Play");
     /** The positions to which Back and Step lead. A player may make its steps longer. */
@@ -95,10 +96,18 @@ export class Controls {
     this.#name();
   }
 
+  /** Plays a part of the run, and pauses at its end. */
+  playBetween(from, to) {
+    this.to(from);
+    this.stopAt = to;
+    this.start();
+  }
+
   pause() {
     const { isPassing } = this;
     clearInterval(this.timer);
     this.timer = 0;
+    this.stopAt = Infinity;
     this.isPassing = false;
     this.#name();
     if (isPassing) this.time.rest();
@@ -130,8 +139,8 @@ export class Controls {
   }
 
   #next() {
-    if (this.position >= this.length) this.pause();
-    else this.#show(this.after(this.position));
+    if (this.position >= Math.min(this.length, this.stopAt)) this.pause();
+    else this.#show(Math.min(this.after(this.position), this.stopAt));
   }
 
   #show(position) {

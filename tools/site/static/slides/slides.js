@@ -90,7 +90,4 @@ for (const event of ["pdf-ready", "overviewshown"])
   window.Reveal.on(event, () => {
     for (const slide of document.querySelectorAll(".slides section")) window.slideReady(slide);
   });
-// After a click, the keys turn the slides again instead of operating the control.
-addEventListener("click", ({ detail, target }) => {
-  if (detail) target.closest('button, summary, [type="range"]')?.blur();
-});
+document.querySelector(".s-print-hint code").textContent = new URL("?print-pdf", location.href);

@@ -42,6 +42,14 @@
       );
   };
 
+  /** Where the previous slide left the same scene, or 0. Both titles link to that scene. */
+  const questionPosition = (stage) => {
+    const slide = stage.closest("section");
+    const previous = slide.previousElementSibling;
+    const [own, other] = [slide, previous].map((each) => each?.querySelector("h2 a")?.href);
+    return own === other ? Number(previous?.querySelector(".s-stage")?.dataset.at ?? 0) : 0;
+  };
+
   const startScene = async (stage, scene) => {
     scene.closest("figure").id = `stage-${[...started.keys()].indexOf(stage)}`;
     const outer = await scene.player();
@@ -59,7 +67,10 @@
       };
       scene.append(list);
     }
-    player.begin(Number(stage.dataset.at ?? player.notation.poster ?? player.run.length));
+    const to = Number(stage.dataset.at ?? player.notation.poster ?? player.run.length);
+    player.begin(to);
+    const asked = questionPosition(stage);
+    scene.playback = { controls: player.controls, from: asked < to ? asked : 0, to };
     pause(stage); // ends the movement to that position
   };
 

@@ -24,7 +24,8 @@ class LectureRun extends HTMLElement {
     const length = this.frames.end - this.first + 1;
     controls.set(length, length);
     this.querySelector(".cluster-foot").append(controls.play, controls.back, controls.step);
-    new IntersectionObserver(() => controls.to(length)).observe(this);
+    this.playback = { controls, from: 0, to: length }; // for static/slides/presenting.js
+    addEventListener("slidechanged", () => controls.to(length));
   }
 
   #show(position) {
