@@ -34,6 +34,8 @@ TEST(Update, FailsIfTheObjectIsDeleted) {
   pods.beforeCall(2, [&] { pods.erase("web"); });
   EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("!"))), "404 NotFound")
       << "a deleted object cannot be updated";
+  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("!"))), "404 NotFound")
+      << "the caller must receive the error of the first read";
 }
 
 TEST(Update, StartsFromTheCachedObject) {

@@ -1,8 +1,10 @@
 // Save a snapshot in a crash-safe order: a power cut follows every change to the disk.
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <set>
 #include <string>
+#include <system_error>
 
 #include "base/text.hpp"
 #include "fs/memory_disk.hpp"
@@ -123,6 +125,31 @@ TEST(OldFiles, AreDeletedWhenTheyAreNoLongerNeeded) {
   }
   EXPECT_LT(disk.names()->size(), 6U)
       << "old snapshots and old WAL segments must be deleted";
+}
+
+// Each round lets the fsync after a later change fail, until no fsync follows.
+TEST(FailedFsync, IsReturnedAndDeletesNoFiles) {
+  for (int failAfter = 1;; ++failAfter) {
+    MemoryDisk disk;
+    DiskStorage storage = follower(disk);
+    ASSERT_FALSE(storage.save({.term = 1, .commit = 10}, {}, stateAt(10)));
+    ASSERT_FALSE(storage.save({.term = 1, .commit = 20}, {}, stateAt(20)));
+    const fs::FilePtr spare = *disk.create("spare");
+    const auto oldNames = *disk.names();
+    int changes = 0;
+    disk.afterEachChange([&] {
+      if (++changes == failAfter) disk.failNextSync();
+    });
+    const base::Error error =
+        storage.save({.term = 1, .commit = 31}, {{.term = 1, .index = 31}}, stateAt(30));
+    if (changes < failAfter || spare->sync()) return;  // no fsync of `save` has failed
+    ASSERT_EQ(error, std::errc::io_error) << "a failed fsync must be reported";
+    const auto names = *disk.names();
+    for (const std::string& name : oldNames) {
+      ASSERT_EQ(std::ranges::count(names, name), 1)
+          << name << " must not be deleted after a failed fsync";
+    }
+  }
 }
 
 }  // namespace
