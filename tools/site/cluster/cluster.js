@@ -1,4 +1,4 @@
-// The page of `./book cluster`: polls the members' state twice a second, and draws it.
+// The page of `./book cluster` and `./book own run`: polls the members' state, and draws it.
 
 import { button, make } from "../play/js/dom.js";
 import { NARROW, WIDE, svg } from "../../drawing/picture.js";
@@ -7,6 +7,7 @@ const POLL_INTERVAL_MS = 500; // milliseconds
 const phone = matchMedia("(max-width: 46em)");
 const box = (id) => document.getElementById(id);
 let shown = "";
+let command = "./book cluster";
 
 async function order(what, name) {
   await fetch(`/${what}/${name}`, { method: "POST", headers: { "X-Cluster": "1" } });
@@ -14,14 +15,18 @@ async function order(what, name) {
 }
 
 // Only the members of a migration have a `program`, and they cannot be killed from the page.
-function card({ name, client, isUp, status, program }) {
+function card({ name, client, isUp, ending, status, program }, canCampaign) {
   const role = program && status?.isLearner ? "learns" : STATES[status?.raftState];
-  const what = !isUp && !program ? "killed" : (role ?? "starting");
+  const what = ending || (role ?? (program ? "starting" : "has not responded yet"));
   const action = isUp
     ? button(`Kill ${name}`, () => order("kill", name))
     : button(`Start ${name}`, () => order("start", name));
+  const campaign = button(isUp ? "Campaign" : "Start and campaign", () => order("campaign", name), {
+    disabled: isUp && !mayCampaign({ status }),
+    "aria-label": `${isUp ? "Campaign" : "Start and campaign"}: ${name}`,
+  });
   const facts = status
-    ? `term ${status.term}, committed ${status.commit}, applied ${status.applied}`
+    ? `term ${status.term}, committed ${status.commit}, applied\u00a0${status.applied}`
     : "";
   return make(
     "li",
@@ -31,6 +36,7 @@ function card({ name, client, isUp, status, program }) {
     make("span", {}, facts || "—"),
     make("code", {}, client),
     program ? make("span", { class: `program ${program.split(" ")[0]}` }, program) : action,
+    canCampaign ? campaign : null,
   );
 }
 
@@ -41,12 +47,59 @@ const STATES = {
   StatePreCandidate: "asks whether it would win",
 };
 
+const leads = ({ status }) => status?.raftState === "StateLeader";
+const mayCampaign = (member) => Boolean(member.status) && !leads(member);
+
 function sentence(members) {
-  const leader = members.find(({ isUp, status }) => isUp && status?.raftState === "StateLeader");
   const up = members.filter(({ isUp }) => isUp).length;
   if (up <= members.length / 2)
     return `${up} of ${members.length} are up. That is no majority: nothing can be written.`;
-  return leader ? `${leader.name} leads.` : "Nobody leads. An election is under way.";
+  // The leader of an earlier term may not have learned of its successor yet, which is harmless.
+  const leaders = members.filter(leads);
+  const term = Math.max(...leaders.map(({ status }) => status.term));
+  const names = leaders.filter(({ status }) => status.term === term).map(({ name }) => name);
+  if (names.length > 1) return `${names.join(" and ")} lead the same term, ${term}.`;
+  return names.length ? `${names[0]} leads.` : "No member leads at the moment.";
+}
+
+// Keeps unchanged content, so that a selection survives and a screen reader does not repeat it.
+function fill(id, children) {
+  const text = children.map((child) => child.textContent).join("");
+  if (box(id).textContent !== text) box(id).replaceChildren(...children);
+}
+
+function notice({ title, detail, messages, is_failure: isFailure }) {
+  return make(
+    "div",
+    { class: isFailure ? "notice failure" : "notice" },
+    make("strong", {}, title),
+    make("p", {}, detail),
+    messages.length ? make("pre", { "aria-live": "off" }, messages.join("\n")) : null,
+  );
+}
+
+function showOwn(own) {
+  box("own").hidden = !own;
+  if (!own) return;
+  command = "./book own run";
+  document.title = box("title").textContent = `Your node at the stage ${own.stage}`;
+  fill(
+    "about",
+    own.about.map((text) => make("li", {}, text)),
+  );
+}
+
+function showMembers(members, canCampaign) {
+  const buttons = () => [...box("members").querySelectorAll("button")];
+  const focused = buttons().indexOf(document.activeElement);
+  box("members").replaceChildren(...members.map((member) => card(member, canCampaign)));
+  buttons()[focused]?.focus();
+  const pair = members.filter(mayCampaign).slice(0, 2);
+  box("race").hidden = !canCampaign;
+  box("race-button").disabled = pair.length < 2;
+  box("race-button").onclick = () => order("campaign", pair.map(({ name }) => name).join(","));
+  box("race-hint").textContent =
+    pair.length < 2 ? "The button needs two running members that do not lead." : "";
 }
 
 function showMigration(migration) {
@@ -105,7 +158,8 @@ async function poll() {
   try {
     state = await (await fetch("/state")).json();
   } catch {
-    box("now").textContent = "The cluster has stopped. ./book cluster starts it again.";
+    box("now").textContent = `The cluster has stopped. ${command} starts it again.`;
+    shown = "";
     return;
   }
   const now = JSON.stringify([state, phone.matches]);
@@ -113,15 +167,14 @@ async function poll() {
   const isPressed = box("members").querySelector("button:active");
   if (now === shown || isPressed) return;
   shown = now;
-  const { members, trace, store, migration } = state;
+  const { members, trace, store, migration, own, notices = [], actions = [] } = state;
+  showOwn(own);
+  fill("notices", notices.map(notice));
   showStore(store);
   showMigration(migration);
   const words = migration ? `${migration.step}.` : sentence(members);
   if (box("now").textContent !== words) box("now").textContent = words;
-  const held = document.activeElement?.closest("li");
-  const focusedIndex = held ? [...box("members").children].indexOf(held) : -1;
-  box("members").replaceChildren(...members.map(card));
-  box("members").children[focusedIndex]?.querySelector("button").focus();
+  showMembers(members, actions.includes("campaign"));
   box("picture").innerHTML = trace.events.length
     ? svg(trace, phone.matches ? NARROW : WIDE, "live", `${trace.events.length} events.`)
     : "";

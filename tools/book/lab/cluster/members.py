@@ -10,12 +10,12 @@ import signal
 import socket
 import subprocess
 import time
-import urllib.error
 import urllib.request
 from collections import deque
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
+from http.client import HTTPException
 from pathlib import Path
 from typing import Any
 
@@ -87,11 +87,11 @@ class Member:
     def is_up(self) -> bool:
         return self.child is not None and self.child.poll() is None
 
-    def start(self) -> None:
+    def start(self, *flags: str) -> None:
         if not self.is_up:
             if self.child and -self.child.returncode in CRASHES:
                 self.crashes.append(exit_message(self))
-            self.child = process.beside(self.command, self.log)
+            self.child = process.beside([*self.command, *flags], self.log)
 
     def end(self, signal_number: signal.Signals) -> None:
         """Sends the signal and waits for the exit. SIGKILL simulates a crash; after SIGTERM, a
@@ -115,7 +115,7 @@ class Member:
             return None
         data = None if body is None else body.encode()
         request = urllib.request.Request(self.client + path, data, method=method)
-        with suppress(urllib.error.URLError, TimeoutError, ValueError, ConnectionError):
+        with suppress(OSError, ValueError, HTTPException):
             with local_http.urlopen(request, timeout=1) as response:
                 return json.loads(response.read())
         return None
@@ -159,7 +159,7 @@ def must_be_free(ports: list[int]) -> None:
         except OSError as error:
             raise Refusal(
                 f"port {port} can't be used: {os.strerror(error.errno or 0)}",
-                "choose other ports with ./book cluster --client-port 2400",
+                "choose other ports with --client-port, for example 2400",
             ) from None
 
 

@@ -6,7 +6,6 @@ from __future__ import annotations
 import json
 import os
 import shutil
-import signal
 import threading
 import time
 from contextlib import suppress
@@ -54,17 +53,17 @@ def run(
     client_ports = members.default_ports(nodes, first)
     members.must_be_free(client_ports)
     watch = Watch([], use_etcd)
-    server = ports.open_at(port, PORT, partial(_listen, watch))
+    server = ports.open_at(port, PORT, partial(listen, watch))
     install.ensure("cluster-etcd" if use_etcd else "cluster")
     program = _build("raftetcd" if use_etcd else "raftkv", optimised)
-    examples = _with_etcdctl if use_etcd else _with_curl
+    examples = _with_etcdctl if use_etcd else with_curl
     cluster = members.of(program, [*map(members.Address, client_ports)], folder.resolve())
     watch.members = cluster
     try:
         with terminal.Step(f"Starting {nodes} members"):
             members.begin(cluster)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        _print_instructions(cluster, server.server_port, examples(cluster))
+        print_instructions(cluster, server.server_port, examples(cluster))
         while True:
             time.sleep(3600)
     except KeyboardInterrupt:
@@ -81,7 +80,7 @@ def migrate(version: str, port: int | None, optimised: bool = False) -> None:
     raftetcd = mixed.Program(_build("raftetcd", optimised))
     with suppress(KeyboardInterrupt), mixed.temporary(etcdctl) as cluster:
         watch = MigrationWatch(cluster)
-        server = ports.open_at(port, PORT, partial(_listen, watch))
+        server = ports.open_at(port, PORT, partial(listen, watch))
         threading.Thread(target=server.serve_forever, daemon=True).start()
         _announce_page(server.server_port)
         watch.migration.round_trip(mixed.Program(etcd, version), raftetcd)
@@ -106,7 +105,7 @@ def _install_hint(command: str, package: str) -> list[str]:
     return [] if shutil.which(command) else [f"sudo apt-get install {package}"]
 
 
-def _with_curl(cluster: list[members.Member]) -> list[str]:
+def with_curl(cluster: list[members.Member]) -> list[str]:
     one, other = cluster[0].client, cluster[-1].client
     curl = "curl --noproxy 127.0.0.1" if local_http.has_proxy(os.environ) else "curl"
     return [
@@ -137,7 +136,7 @@ def _announce_page(port: int) -> None:
     terminal.line()
 
 
-def _print_instructions(cluster: list[members.Member], port: int, lines: list[str]) -> None:
+def print_instructions(cluster: list[members.Member], port: int, lines: list[str]) -> None:
     _announce_page(port)
     for text in lines:
         terminal.line(f"  {text}")
@@ -147,8 +146,8 @@ def _print_instructions(cluster: list[members.Member], port: int, lines: list[st
         terminal.line(f"  {member.name} is process {member.child.pid}, at {member.client}")
 
 
-def _listen(watch: Watch, port: int) -> ThreadingHTTPServer:
-    handler = partial(_Handler, watch, threading.Lock())
+def listen(watch: Watch, port: int) -> ThreadingHTTPServer:
+    handler = partial(_Handler, watch)
     try:
         return ThreadingHTTPServer(("127.0.0.1", port), handler)
     except OSError as error:
@@ -160,8 +159,8 @@ def _listen(watch: Watch, port: int) -> ThreadingHTTPServer:
 
 
 class _Handler(BaseHTTPRequestHandler):
-    def __init__(self, watch: Watch, lock: threading.Lock, *args: object) -> None:
-        self.watch, self.lock = watch, lock
+    def __init__(self, watch: Watch, *args: object) -> None:
+        self.watch = watch
         super().__init__(*args)  # type: ignore[arg-type]
 
     def log_message(self, format: str, *args: object) -> None:
@@ -169,7 +168,7 @@ class _Handler(BaseHTTPRequestHandler):
 
     def do_GET(self) -> None:
         if self.path == "/state":
-            with self.lock:
+            with self.watch.lock:
                 body = json.dumps(self.watch.current_state()).encode()
             self._respond(200, TYPES[".json"], body)
             return
@@ -186,20 +185,16 @@ class _Handler(BaseHTTPRequestHandler):
             self._respond(404, TYPES[".txt"], b"there is no such page\n")
 
     def do_POST(self) -> None:
-        """Handles /kill/NAME and /start/NAME. The required header X-Cluster prevents cross-site
-        requests, because a browser does not let another site set it."""
-        action, _, name = self.path.lstrip("/").partition("/")
-        found = [member for member in self.watch.members if member.name == name]
-        if action not in ("kill", "start") or not found or "X-Cluster" not in self.headers:
+        """Handles /ACTION/NAME,NAME… The required header X-Cluster prevents cross-site requests,
+        because a browser does not let another site set it."""
+        action, _, names = self.path.lstrip("/").partition("/")
+        found = [member for member in self.watch.members if member.name in names.split(",")]
+        if action not in self.watch.actions or not found or "X-Cluster" not in self.headers:
             self._respond(404, TYPES[".txt"], b"there is no such member\n")
             return
-        with self.lock:
-            if action == "kill":
-                found[0].end(signal.SIGKILL)
-            else:
-                found[0].start()
-            kind = "crash" if action == "kill" else "restart"
-            self.watch.note(found[0], kind, time.time_ns() // 1000)
+        with self.watch.lock:
+            for member in found:
+                self.watch.act(action, member)
         self._respond(204, TYPES[".txt"], b"")
 
     def _respond(self, status: int, kind: str, body: bytes) -> None:
@@ -207,5 +202,6 @@ class _Handler(BaseHTTPRequestHandler):
         self.send_header("Content-Type", kind)
         self.send_header("Content-Length", str(len(body)))
         self.send_header("Cache-Control", "no-cache")
-        self.end_headers()
-        self.wfile.write(body)
+        with suppress(ConnectionError):  # the page was closed or reloaded
+            self.end_headers()
+            self.wfile.write(body)

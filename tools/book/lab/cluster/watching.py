@@ -3,14 +3,20 @@ of the book's diagrams."""
 
 from __future__ import annotations
 
+import signal
+import threading
 import time
+from collections.abc import Iterator
+from dataclasses import asdict
 from typing import Any
 
-from book.lab.cluster import revisions
+from book.lab.cluster import notices, revisions
 from book.lab.cluster.members import Member
+from book.lab.cluster.notices import Notice
 
 ROWS = 24  # the number of rows in the message diagram
 LOST_AFTER_MICROSECONDS = 500_000  # a message that is not delivered within this time counts as lost
+MAX_VIOLATIONS = 3  # the number of violated invariants that are shown, newest last
 STATES = {
     "StateLeader": "leader",
     "StateCandidate": "candidate",
@@ -22,39 +28,105 @@ STATES = {
 class Watch:
     """Follows a cluster. `events` holds the recent events of all members, ordered by time."""
 
+    actions: tuple[str, ...] = ("kill", "start")  # what the page may ask of a member
+
     def __init__(self, members: list[Member], has_revisions: bool = False) -> None:
         self.members, self.has_revisions = members, has_revisions
         self.names: dict[str, str] = {}  # by member ID
         self.seen: dict[str, int] = {}
         self.events: list[dict[str, Any]] = []
+        self.lock = threading.Lock()  # held by every thread while it uses the Watch
+        self.leaders: dict[int, set[str]] = {}  # the members that have led each term
+        self.violations: dict[tuple[str, int], Notice] = {}  # by subject and term
+        self.notices: list[Notice] = []  # as of the last poll
+        self.responding: set[str] = set()  # the members that responded to the last poll
+        self._down: set[str] = set()  # the members whose end is in `events`
+        self._missing_since: dict[str, float] = {}
 
     def current_state(self) -> dict[str, Any]:
-        """Returns the state that the page shows."""
-        shown = []
-        for member in self.members:
-            status = member.send_request("/status")
-            if status:
-                self.names[status["id"]] = member.name
-                self._follow(member)
-            shown.append(
-                {"name": member.name, "client": member.client, "isUp": member.is_up}
-                | {"status": status}
-            )
+        """Polls the members, and returns the state that the page shows."""
+        shown = [self._poll(member) for member in self.members]
         self.events.sort(key=lambda event: event["at"])
         del self.events[:-400]
-        store = revisions.newest(self.members) if self.has_revisions else None
-        return {"members": shown, "trace": self.trace(), "store": store}
+        self.notices = list(self._notices(shown))
+        return {
+            "members": shown,
+            "trace": self.trace(),
+            "store": revisions.newest(self.members) if self.has_revisions else None,
+            "notices": [asdict(notice) for notice in self.notices],
+            "actions": self.actions,
+        }
 
-    def note(self, member: Member, kind: str, at: int) -> None:
-        """Records a kill or a restart, after which the member numbers its events from 1 again."""
-        self.seen.pop(member.name, None)
-        self.events.append({"at": at, "kind": kind, "by": member.name})
+    def act(self, action: str, member: Member) -> None:
+        """Performs one of `actions`."""
+        if action == "kill":
+            member.end(signal.SIGKILL)
+            self._note_end(member)
+        elif not member.is_up:
+            self.restart(member)
 
-    def _follow(self, member: Member) -> None:
-        last = self.seen.get(member.name, 0)
-        for event in member.send_request(f"/events?since={last}") or []:
-            self.seen[member.name] = event["number"]
-            self.events.append(event | {"by": member.name})
+    def restart(self, member: Member, *flags: str) -> None:
+        self._note_end(member)
+        self._down.discard(member.name)
+        self.responding.discard(member.name)
+        self.seen.pop(member.name, None)  # the member numbers its events from 1 again
+        self.record({"at": time.time_ns() // 1000, "kind": "restart", "by": member.name})
+        member.start(*flags)
+
+    def new_events(self, member: Member) -> Iterator[dict[str, Any]]:
+        if member.name in self.responding:
+            last = self.seen.get(member.name, 0)
+            for event in member.send_request(f"/events?since={last}") or []:
+                self.seen[member.name] = event["number"]
+                yield event
+
+    def record(self, event: dict[str, Any]) -> None:
+        """Adds an event, and checks that no term has two leaders."""
+        self.events.append(event)
+        if event["kind"] == "state" and event["state"] == "StateLeader":
+            term = event["term"]
+            self.leaders.setdefault(term, set()).add(event["by"])
+            self._missing_since.pop("leader", None)
+            if len(self.leaders[term]) > 1:
+                self.violations["leaders", term] = notices.two_leaders(term, self.leaders[term])
+
+    def exit_notice(self, member: Member) -> Notice:
+        return notices.exited(member)
+
+    def _poll(self, member: Member) -> dict[str, Any]:
+        self.responding.discard(member.name)
+        if status := member.send_request("/status"):
+            self.names[status["id"]] = member.name
+            self.responding.add(member.name)
+        for event in self.new_events(member):
+            self.record(event | {"by": member.name})
+        self._note_end(member)
+        card = {"name": member.name, "client": member.client, "isUp": member.is_up}
+        return card | {"status": status, "ending": notices.ending(member)}
+
+    def _note_end(self, member: Member) -> None:
+        if notices.ending(member) and member.name not in self._down:
+            self._down.add(member.name)
+            self.record({"at": time.time_ns() // 1000, "kind": "crash", "by": member.name})
+
+    def _notices(self, cards: list[dict[str, Any]]) -> Iterator[Notice]:
+        yield from list(self.violations.values())[-MAX_VIOLATIONS:]
+        for member, card in zip(self.members, cards, strict=True):
+            if card["ending"] not in ("", "killed"):
+                yield self.exit_notice(member)
+            if self._is_overdue(member.name, card["isUp"] and not card["status"]):
+                yield notices.unresponsive(member)
+        roles = [card["status"]["raftState"] for card in cards if card["status"]]
+        if self._is_overdue("leader", len(roles) > len(cards) / 2 and "StateLeader" not in roles):
+            yield notices.no_leader([member for member in self.members if member.is_up])
+
+    def _is_overdue(self, subject: str, is_missing: bool) -> bool:
+        """Whether `subject` has been missing in every poll for too long."""
+        if not is_missing:
+            self._missing_since.pop(subject, None)
+            return False
+        since = self._missing_since.setdefault(subject, time.monotonic())
+        return time.monotonic() - since >= notices.PATIENCE_SECONDS
 
     def trace(self) -> dict[str, Any]:
         """Returns the last rows of the trace. A message is drawn only if its sender and receiver
