@@ -34,6 +34,8 @@ from book.checks import (
     migration,
     mutants,
     own,
+    own_distances,
+    own_run,
     pages,
     paper,
     player,
@@ -73,6 +75,7 @@ PAGES_COMPILER = (
 def checks(stages: list[str], exercises: tuple[str, ...]) -> list[Check]:
     return [
         *_of_tools(exercises),
+        *_of_own_clusters(),
         *style.checks(deep=True),
         *_of_the_node(stages),
         *_of_members(),
@@ -191,6 +194,38 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             own.check,
             TREE + WEAVE + ("tools/book/own", "exercises"),
             after=(LAST_BUILD,),
+        ),
+    ]
+
+
+def _of_own_clusters() -> list[Check]:
+    inputs = TREE + WEAVE + ("chapters", "tools/book/own", "tools/book/lab/cluster")
+    return [
+        _deep(
+            "own-run",
+            "./book own run keeps a key at COMMIT, and reports stubs, two leaders and a lost put",
+            own_run.one_stage,
+            inputs,
+            depth=Depth.DEEP,
+        ),
+        _deep(
+            "own-run-stages",
+            "./book own run works at every stage from ELECTION to THREE_PROCESSES",
+            own_run.every_stage,
+            inputs,
+        ),
+        _deep(
+            "own-run-released",
+            "./book own run starts the trees of release 1.2.0, and leaves them unchanged",
+            own_run.released_trees,
+            inputs,
+        ),
+        _deep(
+            "own-distances",
+            "the functions and hours on the page about ./book own are current",
+            own_distances.check,
+            (*inputs, own_distances.PAGE),
+            tools="excerpts",
         ),
     ]
 

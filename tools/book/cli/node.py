@@ -10,6 +10,7 @@ from typing import Optional
 import typer
 
 from book.cli.app import panel
+from book.cli.cluster_options import CLIENT_PORT, PAGE_PORT
 from book.common.refusal import Refusal
 
 command = panel("The node")
@@ -26,19 +27,8 @@ def cluster(
         help="Directory for the members' data, which the next run reuses. Default: "
         "practice/cluster, or practice/cluster-etcd with --etcd.",
     ),
-    port: Optional[int] = typer.Option(
-        None,
-        "--port",
-        show_default=False,
-        help="Port of the web page that shows the cluster. Default: 8008, or the next free port.",
-    ),
-    first: int = typer.Option(
-        2379,
-        "--client-port",
-        min=1,
-        max=2700,
-        help="Client port of the first member. etcd also uses 2379 by default.",
-    ),
+    port: Optional[int] = PAGE_PORT,
+    first: int = CLIENT_PORT,
     etcd: bool = typer.Option(
         False, "--etcd", help="Run raftetcd, which works with etcdctl, instead of raftkv."
     ),

@@ -10,6 +10,7 @@ from typing import Optional
 import typer
 
 from book.cli.app import CONTEXT, RegistrationOrder, app
+from book.cli.cluster_options import CLIENT_PORT, PAGE_PORT
 from book.common.refusal import Refusal
 
 own = typer.Typer(
@@ -96,6 +97,17 @@ def own_check(
 
     _install_dependencies()
     raise typer.Exit(0 if commands.check(folder.find(path), everything, only) else 1)
+
+
+@own.command("run")
+def own_run(
+    path: Optional[Path] = IN, port: Optional[int] = PAGE_PORT, first: int = CLIENT_PORT
+) -> None:
+    """Run your tree as three processes, with a web page to watch them. Works from ELECTION on."""
+    from book.own import commands, folder
+
+    _install_dependencies()
+    commands.run(folder.find(path), port, first)
 
 
 @own.command("diff")

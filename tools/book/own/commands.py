@@ -14,7 +14,7 @@ from book.common.tables import aligned
 from book.cpp.stage_trees import require_empty
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import folder, layout, report, run_tests, steps, stubbing, symbols
+from book.own import cluster, folder, layout, report, run_tests, steps, stubbing, symbols
 from book.own.folder import Folder
 from book.own.merge import is_written
 from book.own.suspects import Search
@@ -86,6 +86,11 @@ def check(own: Folder, everything: bool, only: str) -> bool:
     terminal.line()
     report.print_results(own, results, bool(only), Search(mirror.probes, mirror.failed))
     return all(result.passed for result in results)
+
+
+def run(own: Folder, port: int | None, first_client_port: int) -> None:
+    _require_no_conflicts(own)
+    cluster.run(own, port, first_client_port)
 
 
 def status(own: Folder) -> None:

@@ -12,7 +12,7 @@ from book.common import terminal
 from book.common.paths import shown
 from book.exercises import loop
 from book.exercises.judge import Verdict
-from book.own import bodies, callers, failures, goals, passages, pointers, steps, stubbing
+from book.own import bodies, callers, driver, failures, goals, passages, pointers, steps, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.suspects import Search
@@ -60,6 +60,8 @@ def print_results(
     elif not whole:
         terminal.line(f"{own.stage} is done: {own.chapter}.", "bold green")
         _remaining_stubs(own, names)
+        if own.stage.number >= driver.stages()[0].number:
+            terminal.line("To see your node run as three processes: ./book own run")
         terminal.line("Next: ./book own next")
 
 

@@ -13,7 +13,7 @@ from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import judge, workspace
 from book.exercises.build_tree import sync_files
-from book.own import layout, probes, stubbing
+from book.own import driver, layout, probes, stubbing
 from book.own.folder import Folder
 from weave import story
 from weave.cpp import testcases
@@ -80,16 +80,21 @@ class Mirror:
         stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT + probes.HEADER_TEXT}
         sources = self.folder.sources()
         self.probes = list(probes.find(self.folder, sources, self._incompatible))
-        sync_files(self.tree, existing | probes.inserted(sources, self.probes) | stub_header)
+        # Only `own run` compiles the driver, but CMake would run again if the files came and went.
+        supplied = stub_header | driver.files(self.folder.stage)
+        sync_files(self.tree, existing | probes.inserted(sources, self.probes) | supplied)
 
-    def configure(self) -> None:
-        """Files that the reader edits are compiled separately, and the others as a unity build."""
+    def configure(self, target: str = "") -> None:
+        """Files that the reader edits are compiled separately, and the others as a unity build.
+        With a `target`, only the headers of that target are precompiled."""
         own_sources = sorted(
             path.removeprefix("code/")
             for path, text in self.folder.sources().items()
             if path.endswith(".cpp") and not path.endswith(TEST) and self._is_edited(path, text)
         )
-        done = cmake.configure(self.tree, self.build_dir, alone=";".join(own_sources))
+        done = cmake.configure(
+            self.tree, self.build_dir, target=target, alone=";".join(own_sources)
+        )
         if not done.ok:
             raise Refusal(
                 f"CMake could not configure {shown(self.folder.path)}:\n{done.tail(12)}",

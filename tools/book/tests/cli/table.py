@@ -12,6 +12,7 @@ GET = "curl --silent --show-error --fail --noproxy '*'"
 RETRYING_GET = f"{GET} --retry 900 --retry-delay 1"  # while the server sends its notice, status 503
 ETCDCTL = "etcdctl --command-timeout 60s --endpoints 127.0.0.1:$CLIENT_PORT"
 CLUSTER = "./book cluster --nodes 1 --port $PORT --client-port $CLIENT_PORT"
+OWN_RUN = "./book own run --port $PORT --client-port $CLIENT_PORT"
 # A new root directory, in which the walkthrough's folder is Gradescope's /autograder.
 IN_GRADESCOPE = (
     'bwrap $(for top in /*/; do echo --dev-bind "$top" "$top"; done) --bind . /autograder'
@@ -95,6 +96,17 @@ OWN_TREE = (
     Row("./book own update", "0 files were added or changed"),
     Row("./book own mark --seeds 1", "points", status=1),
     Row("./book own next --anyway", "more functions are yours to write"),
+    Row("./book own start short --stage ELECTION --essentials", "functions are yours to write"),
+    Row(OWN_RUN, "which you have not written yet: short/code/raft/", status=1),
+    Row("./book stage ELECTION finished && cp -r finished/code short", "ELECTION"),
+    Row(
+        OWN_RUN,
+        r"member\d leads term",
+        meanwhile=(
+            Row(f"{GET} -X POST -H X-Cluster:1 127.0.0.1:$PORT/kill/member1,member2", ""),
+            Row(f"{GET} 127.0.0.1:$PORT/state", "killed.*killed"),
+        ),
+    ),
 )
 READER = (
     Row(

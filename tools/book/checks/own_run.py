@@ -1,0 +1,211 @@
+"""The checks of `./book own run`, which repeat the experiments of docs/a-tree-of-your-own.rst."""
+
+from __future__ import annotations
+
+import shutil
+import sys
+import tempfile
+import urllib.error
+import urllib.request
+from collections.abc import Callable
+from functools import partial
+from pathlib import Path
+
+from book.checks.outcome import Context, Outcome, broken, combined
+from book.common import local_http, polling, process
+from book.common.refusal import Refusal
+from book.lab.cluster import members, older
+from book.lab.cluster.members import Member
+from book.own import bodies, cluster, driver, folder, run_tests, steps, stubbing
+from book.own.folder import Folder
+from book.own.watching import DriverWatch, OwnWatch
+from weave import story
+from weave.story import Stage
+
+Experiment = Callable[[OwnWatch], None]
+KEY, VALUE = "/kv/color", ' sky "blue"\n蓝'
+MAX_SECONDS = 60  # correct code can go without a leader for several election timeouts
+# The mistake begins after the first election, so that every experiment starts with one leader.
+VOTES_TWICE = "return vote() == kNone || (vote() != id() && raftLog().lastIndex() > 0);"
+# Runs with the tools of an earlier release.
+START_TREE = """
+import pathlib, sys
+sys.path[:0] = ["tools", "tools/site/ext"]
+from book.own import steps
+from weave import story
+steps.begin(pathlib.Path(sys.argv[1]), story.load().stage(sys.argv[2]), True)
+"""
+
+
+def one_stage(_: Context) -> Outcome:
+    """Runs a tree at COMMIT: with its stubs, with the book's code, and with two mistakes."""
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        own, _changes = steps.begin(Path(scratch), story.load().stage("COMMIT"), True)
+        outcomes = [_run(own, partial(_await_notice, "which you have not written yet"))]
+        _fill(own)
+        outcomes.append(_run(own, _correct_code, _bad_requests))
+        _plant(own, "code/raft/raft_election.cpp", "raft::Raft::canVoteFor", VOTES_TWICE)
+        _plant(own, "code/raft/log.cpp", "raft::RaftLog::isUpToDate", "return true;")
+        return combined([*outcomes, _run(own, _two_leaders, _lost_key)])
+
+
+def every_stage(_: Context) -> Outcome:
+    """Runs the book's code at each stage of the driver, and at the first stage with a raftkv."""
+    return combined(map(_at_stage, (*driver.stages(), story.load().stage(driver.RAFTKV_STAGE))))
+
+
+def released_trees(_: Context) -> Outcome:
+    """Runs trees that the tools of the last release without `own run` have created."""
+    if not (tree := older.last_stage_tree(older.SIXTH)):
+        return Outcome(skipped=f"this clone lacks commit {older.SIXTH[:8]}")
+    source = tree.with_name("source")
+    return combined(_released(source, stage) for stage in ("ELECTION", "COMMIT", "READY"))
+
+
+def _at_stage(stage: Stage) -> Outcome:
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        own, _changes = steps.begin(Path(scratch), stage, True)
+        _fill(own)
+        return _run(own, _correct_code)
+
+
+def _released(source: Path, stage: str) -> Outcome:
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        done = process.run([sys.executable, "-c", START_TREE, scratch, stage], cwd=source)
+        if not done.ok:
+            return broken(done.output)
+        path = Path(scratch)
+        _fill(folder.read(path))
+        before = _contents(path)
+        outcome = _run(folder.read(path), _correct_code)
+        return outcome if _contents(path) == before else broken(f"{stage}: the tree was changed")
+
+
+def _contents(path: Path) -> dict[Path, bytes]:
+    return {file: file.read_bytes() for file in path.rglob("*") if file.is_file()}
+
+
+def _fill(own: Folder) -> None:
+    book = own.book()
+    for path in {stub[0] for stub in own.stubs()}:
+        own.write(path, stubbing.filled(own.text(path) or "", book[path]))
+
+
+def _plant(own: Folder, path: str, name: str, body: str) -> None:
+    text = own.text(path) or ""
+    function = bodies.by_name([text])[0][name]
+    own.write(path, text[: function.begin] + body + text[function.end :])
+
+
+def _run(own: Folder, *experiments: Experiment) -> Outcome:
+    """Builds the tree, and starts a new cluster for each experiment."""
+    mirror = run_tests.Mirror(own)
+    try:
+        program = cluster.build(mirror)
+        for experiment in experiments:
+            watch, ports = cluster.watch_of(own), members.free_ports(cluster.MEMBERS)
+            with cluster.started(watch, program, ports, mirror.tree / "data"):
+                experiment(watch)
+    except (Refusal, OSError) as error:
+        return broken(f"{own.stage}: {error}; see {mirror.tree}")
+    shutil.rmtree(mirror.tree)
+    return Outcome(len(experiments), log=f"{own.stage}: passed")
+
+
+def _correct_code(watch: OwnWatch) -> None:
+    """The key survives the campaigns, a failover and a restart of all, without a violation."""
+    if isinstance(watch, DriverWatch):
+        _two_campaign(watch)
+        _outdated_member_campaigns(watch)
+    else:
+        _put(watch, _settled(watch)[0])
+    watch.act("kill", _settled(watch)[0])
+    _read(watch)
+    for action in ("kill", "start"):
+        for member in watch.members:
+            watch.act(action, member)
+    _read(watch)
+    _settled(watch)
+
+
+def _two_leaders(watch: OwnWatch) -> None:
+    _two_campaign(watch)
+    _await_notice("INV-ELECTION-1", watch)
+
+
+def _lost_key(watch: OwnWatch) -> None:
+    _outdated_member_campaigns(watch)
+    _await_notice("The put of “color” is lost", watch)
+
+
+def _bad_requests(watch: OwnWatch) -> None:
+    leader = _settled(watch)[0]
+    _expect(leader, "GET", "/kv/", None, "400 Use PUT")
+    _expect(leader, "DELETE", KEY, None, "400 Use PUT")
+    _expect(leader, "PUT", KEY, "x" * 8192, "413 ")
+    _expect(leader, "GET", KEY, None, "404 ")
+
+
+def _two_campaign(watch: OwnWatch) -> None:
+    followers, term = _settled(watch)[1:], max(watch.leaders)
+    for member in followers:
+        watch.act("campaign", member)
+    _await(watch, lambda: max(watch.leaders) > term, "a new term")
+
+
+def _outdated_member_campaigns(watch: OwnWatch) -> None:
+    leader, outdated, _ = _settled(watch)
+    term = max(watch.leaders)
+    watch.act("kill", outdated)
+    _put(watch, leader)
+    watch.act("campaign", outdated)
+    _await(watch, lambda: max(watch.leaders) > term, "a new term")
+
+
+def _put(watch: OwnWatch, member: Member) -> None:
+    text = driver.no_commit_text(watch.own.stage)
+    _expect(member, "PUT", KEY, VALUE, f"501 {text}" if text else "20")
+
+
+def _read(watch: OwnWatch) -> None:
+    text = driver.no_commit_text(watch.own.stage)
+    _expect(_settled(watch)[-1], "GET", KEY, None, f"501 {text}" if text else f"200 {VALUE}")
+
+
+def _expect(member: Member, method: str, path: str, body: str | None, beginning: str) -> None:
+    request = urllib.request.Request(
+        member.client + path, body.encode() if body else None, method=method
+    )
+    try:
+        response = local_http.urlopen(request, timeout=MAX_SECONDS)
+    except urllib.error.HTTPError as error:
+        response = error
+    with response:
+        found = f"{response.status} {response.read().decode()}"
+    if not found.startswith(beginning):
+        raise Refusal(f"{method} {path} gave {found!r} instead of {beginning!r}")
+
+
+def _settled(watch: OwnWatch) -> list[Member]:
+    """Waits until the running members follow one leader, and returns them with the leader first.
+    Raises a Refusal if the page reports a failure."""
+
+    def agreed_leader() -> str:
+        statuses = [card["status"] for card in watch.current_state()["members"] if card["isUp"]]
+        for notice in watch.notices:
+            if notice.is_failure:
+                raise Refusal("\n".join((notice.title, *notice.messages)))
+        if not all(statuses) or len({(one["term"], one["lead"]) for one in statuses}) != 1:
+            return ""
+        return next((watch.names[one["id"]] for one in statuses if one["id"] == one["lead"]), "")
+
+    leader = polling.until(agreed_leader, "for a leader", MAX_SECONDS, interval=0.2)
+    return sorted((one for one in watch.members if one.is_up), key=lambda one: one.name != leader)
+
+
+def _await_notice(text: str, watch: OwnWatch) -> None:
+    _await(watch, lambda: any(text in one.title + one.detail for one in watch.notices), repr(text))
+
+
+def _await(watch: OwnWatch, condition: Callable[[], bool], what: str) -> None:
+    polling.until(condition, f"for {what}", MAX_SECONDS, interval=0.2, watch=watch.current_state)
