@@ -31,7 +31,7 @@ from weave.trees import emit
 from weave.trees.cmake import same_everywhere
 from weave.trees.history import History
 
-HANG = 20  # seconds after which a broken test counts as dead
+HANG = 25  # seconds within which a test must report a deliberate bug
 PATIENCE = 120  # seconds for a command of a page
 CONFIGURE = ["-G", "Ninja"]
 BUILDERS = 2
@@ -419,6 +419,11 @@ def _break(history: History, job: Job, tree: Path, rewrite: bool) -> WeaveError 
         return job.refuse(f"there is no program {broken.program}", "check the test's location")
     names = f"{broken.dies}:*/{broken.dies}/*"
     code, out = _call([str(program), f"--gtest_filter={names}", "--gtest_brief=1"], tree, HANG)
+    if code is None:
+        return job.refuse(
+            f"{broken.dies} does not end within {HANG} s when {broken.file} is broken",
+            "limit the test's loop or wait, so that the test reports the bug",
+        )
     if code == 0:
         return job.refuse(
             f"{broken.dies} passes although {broken.file} is broken",

@@ -8,6 +8,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from unittest.mock import Mock
 
 import pytest
 
@@ -227,6 +228,21 @@ def test_breaks_want_one_line_and_one_test(tree):
     ):
         with pytest.raises(WeaveError, match=told):
             breaks.build(history, "code/base/counter.hpp", find, "x", dies, beta)
+
+
+@pytest.mark.parametrize("ending, is_caught", [("exit 1", True), ("exec sleep 60", False)])
+def test_a_time_out_does_not_catch_a_bug(tmp_path, monkeypatch, ending, is_caught):
+    program = tmp_path / "b" / "base_test"
+    program.parent.mkdir()
+    program.write_text(f"#!/bin/sh\n{ending}\n")
+    program.chmod(0o755)
+    (tmp_path / "a.cpp").write_text("right\n")
+    bug = breaks.Break("a.cpp", None, 1, ("right",), ("wrong",), "A.B", program.name)
+    monkeypatch.setattr(coverage, "break_of", lambda *_: bug)
+    monkeypatch.setattr(outputs, "_build", lambda *_: (True, ""))
+    monkeypatch.setattr(outputs, "HANG", 60 if is_caught else 0.1)
+    job = Mock(directive=Mock(options={}))
+    assert (outputs._break(None, job, tmp_path, False) is None) == is_caught
 
 
 def test_outputs_are_compared_and_rewritten(tree):
