@@ -47,6 +47,7 @@ export async function judge(exercise, files, world) {
   const {
     parts,
     heard = "",
+    lines = printed(heard),
     run,
     order,
   } = await checkProgram(exercise, built.program, world, times);
@@ -54,7 +55,7 @@ export async function judge(exercise, files, world) {
   const ran = parts.length;
   const about = {
     said: heard,
-    printed: printed(heard),
+    printed: lines,
     diagnostics: locations,
     ran,
     failed,
@@ -131,6 +132,7 @@ async function tested(program, world, times) {
   const chance = run > 1 && cases.some(({ how }) => how !== "passed");
   return {
     heard,
+    lines: cases.flatMap(({ said, failures }) => printed(said, failures)),
     run: chance ? run : 0,
     order: cases.find(({ order }) => order)?.order,
     parts: cases.map(({ name, how, message, order }) =>

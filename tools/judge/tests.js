@@ -37,9 +37,9 @@ export async function names(program, { test }, only = "") {
 }
 
 /**
- * Every test's {name, how, message, said, order}; `how` is passed, failed, crashed or hung; `order`
- * is the trace of the order of threads that failed, if there is one; tell(done, total) hears of
- * each.
+ * Every test's {name, how, message, said, failures, order}; `how` is passed, failed, crashed or
+ * hung; `order` is the trace of the order of threads that failed, if there is one;
+ * tell(done, total) hears of each.
  */
 export async function runAll(program, limits, tell = () => {}, only = "") {
   const cases = [];
@@ -87,7 +87,8 @@ export async function runOne(program, name, limit, setting = {}) {
       how: "failed",
       message: failures.join("\n") || tail(said),
       said,
-      order: orderIn(said),
+      failures,
+      order: orderIn(said.replace(MISSING_NEWLINE, "\n")),
     };
   return { name, how: "passed", message: "", said, isSkipped: SKIPPED.test(done.report) };
 }
@@ -118,18 +119,29 @@ function orderIn(said) {
 }
 
 const OURS = /^(order: |\[[ -]|\[=|Note: Google Test|Running main\(\)| *\d+ FAILED TESTS?$|$)/;
-const FAILURE = /^.+:\d+: (Failure|Skipped)$/;
+// Where a line of GoogleTest or of the explorer follows debug output that lacks its newline.
+const MISSING_NEWLINE = /(?<=.)(?=\[ +(?:OK|FAILED) +\] |order: \{)/g;
+// GoogleTest's own part of a failure, for a test that crashed and so wrote no report.
+const FAILURE = /^.+:\d+: Failure\n(?:(?:Expected|Value of:|Failed$| {2}).*\n)*/gm;
+const SKIP = /^.+:\d+: Skipped\n.*\n/gm;
 
-/** Of what a program said, what the reader's code printed: not GoogleTest's lines. */
-export function printed(said) {
-  const lines = [];
-  let failing = false;
-  for (const line of said.split("\n")) {
-    if (FAILURE.test(line)) failing = true;
-    else if (OURS.test(line)) failing = false;
-    else if (!failing) lines.push(line);
+/**
+ * Returns the lines of a test's output that the reader's code printed. Nothing in the output marks
+ * the end of a failure, so the texts of the report's `failures` are removed.
+ */
+export function printed(said, failures = []) {
+  const kept = [];
+  let from = 0;
+  for (const failure of failures) {
+    const text = `${failure.replace("\n", ": Failure\n")}\n`;
+    const at = said.indexOf(text, from);
+    if (at < 0) continue;
+    kept.push(said.slice(from, at));
+    from = at + text.length;
   }
-  return lines;
+  const rest = [...kept, said.slice(from)].join("\n").replace(MISSING_NEWLINE, "\n");
+  const lines = rest.replace(FAILURE, "").replace(SKIP, "").split("\n");
+  return lines.filter((line) => !OURS.test(line));
 }
 
 const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");

@@ -119,6 +119,22 @@ test("a program's output is reported without GoogleTest's lines and failures", (
   assert.deepEqual(printed(output), ["look here", "and here"]);
 });
 
+test("what an answer prints after a failed expectation is shown", async () => {
+  const failure = "test.cpp:3\nValue of: f()\n  Actual: false\nExpected: true\nwhy";
+  const text = failure.replace("\n", ": Failure\n");
+  const said = `first${text}\n  second\n${text}\nthird[  FAILED  ] Mine.Works (0 ms)\n`;
+  const shown = async (outcome) => {
+    const run = ({ args }) =>
+      args[0] === "--gtest_list_tests" ? { code: 0, said: "Mine.\n  Works\n" } : outcome;
+    const build = () => ({ said: "", program: { run, close() {} } });
+    return (await judge({ ...hunt, invariant: "" }, {}, { ...world({}), build })).printed;
+  };
+  const testsuite = [{ failures: [{ failure }, { failure }] }];
+  const report = JSON.stringify({ testsuites: [{ testsuite }] });
+  assert.deepEqual(await shown({ code: 1, said, report }), ["first", "  second", "third"]);
+  assert.equal((await shown({ code: null, said: `${text}\nlast\n` })).at(-1), "last");
+});
+
 test("a program that aborts is reported with its own error message, if it has one", async () => {
   const stops = (said) => ({
     run: ({ args }) =>

@@ -148,6 +148,8 @@ test("a path may contain any character", () => {
     );
     const failures = `${path}:7: Failure\nFailed\none\n${path}:9: Failure\nFailed\nratio 1:2`;
     assert.deepEqual(failure(failures), [`${path}:7`, "one", `${path}:9`, "ratio 1:2"]);
-    assert.deepEqual(printed(`[ RUN      ] A.B\nhere\n${failures}\n[  FAILED  ] A.B\n`), ["here"]);
+    const reported = [`${path}:7\nFailed\none`, `${path}:9\nFailed\nratio 1:2`];
+    const said = `[ RUN      ] A.B\nhere\n${failures}\n[  FAILED  ] A.B\n`;
+    assert.deepEqual(printed(said, reported), ["here"]);
   }
 });
