@@ -128,6 +128,7 @@ function unequal(code, seen, wanted) {
 function value(expression, seen) {
   const was = readable(seen);
   if (was && expression.replace(/u$/i, "") === was) return was; // a literal such as 0u
+  if (was && expression.endsWith(`::${was}`)) return was; // an enumerator
   if (was) return _("`{code}`, which is {was}", { code: expression, was });
   return was === undefined ? expression : `\`${expression}\``;
 }
@@ -136,7 +137,10 @@ function value(expression, seen) {
 function readable(seen) {
   if (seen === undefined) return undefined;
   if (/\d+-byte object <|^0x[\da-f]+$/.test(seen)) return "";
-  return { "system:0": _("no error"), "(nullopt)": pgettext("value", "nothing") }[seen] ?? seen;
+  if (["system:0", "no error"].includes(seen)) return _("no error");
+  const message = /^the error "(.*)"$/.exec(seen)?.[1]; // see code/base/printers_test.hpp
+  if (message) return _("the error “{message}”", { message });
+  return seen === "(nullopt)" ? pgettext("value", "nothing") : seen;
 }
 
 const words = (text) => text.split("\n").filter((line) => line.trim() && line.trim() !== "Failed");

@@ -26,7 +26,14 @@ from weave.pages import coverage, excerpts, stage_tests
 from weave.story import Chapter
 from weave.trees.history import History
 
-FIRST, LAST = "front-door", "storage-on-its-own-thread"  # the chapters whose tests a page can run
+# The chapters whose tests a page can run. The others need threads or sockets, or list only headers.
+FIRST, LAST = "front-door", "restart"
+LATER = (
+    *("mvcc", "apply", "database-file", "compaction", "leases", "watch"),
+    *("kubernetes", "auth", "linearizability"),
+)
+# Two tests need protobuf or LMDB. The third includes a listed file, and would ignore its edits.
+NATIVE_ONLY = re.compile(r"/(oracle|on_lmdb|search_trace)_test\.cpp$")
 REWRITE = "run ./book test --only executed --rewrite"
 
 
@@ -51,16 +58,22 @@ def check(context: Context) -> Outcome:
 
 def chapters(history: History) -> list[Chapter]:
     first, last = (history.story.chapter(slug).number for slug in (FIRST, LAST))
-    return [chapter for chapter in history.story.chapters if first <= chapter.number <= last]
+    return [c for c in history.story.chapters if first <= c.number <= last or c.slug in LATER]
 
 
 def blank_entry(history: History, chapter: Chapter) -> dict[str, Any]:
     """A chapter's entry before any test has run."""
     stage, tree = history.stages_of(chapter)[-1], pack.tree_of(chapter)
-    on_page = stage_tests.on_page(history, stage)
-    tests = sorted(file for file in on_page if file in tree and "/oracle/" not in file)
+    directives = offer.directives(history, chapter)
+    commands = [directive for directive in directives if directive.name in ("run", "break-it")]
+    on_page = {
+        test.file
+        for test in history.tests(stage)
+        if any(stage_tests.runs(command, test) for command in commands)
+    }
+    tests = sorted(file for file in on_page if file in tree and not NATIVE_ONLY.search(file))
     listed = set()
-    for directive in offer.directives(history, chapter):
+    for directive in directives:
         if directive.name == "break-it":
             listed.add(directive.argument)
         elif directive.name in excerpts.VERBS and directive.name != "retire":

@@ -16,7 +16,7 @@ from book.serving import browsers
 from book.wasm import compiler, objects
 
 SCRIPT = ROOT / "tools" / "site" / "play" / "tests" / "compiler" / "listings.mjs"
-SECONDS_PER_RUN = 120
+SECONDS_PER_RUN = 300
 
 
 def absent() -> str:

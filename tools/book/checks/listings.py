@@ -17,7 +17,8 @@ IN_CI = ("front-door", "what-is-committed")  # one chapter with threads, and one
 
 
 def check(context: Context) -> Outcome:
-    """In each chapter the unedited tests pass, and each deliberate bug fails its named test."""
+    """In each chapter the unedited tests pass, and each deliberate bug fails its named test with
+    an explaining sentence. No test may run into the time limit."""
     if why := listing_runs.absent():
         return Outcome(skipped=why)
     history = History()
@@ -44,11 +45,18 @@ def runs_of(history: History, chapter: Chapter) -> list[dict[str, Any]]:
     return [
         common,
         *(common | options for options in data["commands"].values()),
-        *(common | {"bug": bug, "filter": f"*{bug['test'][0]}*"} for bug in data["bugs"]),
+        *(common | {"bug": bug} for bug in data["bugs"]),
     ]
 
 
 def problem_of(run: dict[str, Any], result: dict[str, Any]) -> str:
-    if "bug" in run:
-        return "" if result["isCaught"] else f"the deliberate bug does not fail {run['filter']}"
-    return "" if result["passed"] else "the unedited code does not pass"
+    if hung := [test["name"] for test in result["tests"] if test["how"] == "hung"]:
+        return f"{hung[0]} runs into the time limit; limit its loop with base::LoopLimit"
+    if "bug" not in run:
+        return "" if result["passed"] else "the unedited code does not pass"
+    test = run["bug"]["test"]
+    if not result["isCaught"]:
+        return f"the deliberate bug does not fail {test}"
+    if not result["leading"]["sentence"]:
+        return f"{test} does not say what the deliberate bug broke; add a sentence with <<"
+    return ""

@@ -5,7 +5,7 @@ The check `executed` writes executed.json, and the check `listings` tries what i
 The file has an entry for each chapter whose tests a page can run:
 
     tests       the test files that the page runs
-    omitted     the chapter's other test files, which need real threads or the protobuf library
+    omitted     the chapter's other test files, which need real threads or a native build
     functions   for each listed source file and each of its functions, the first test that executes
                 the function, or "" if no test does
 """
@@ -28,6 +28,11 @@ from weave.trees.history import History
 RECORD = Path(__file__).with_name("executed.json")
 PRODUCT = "listings/"  # followed by the chapter's slug
 THREADED_PART = 1  # the tests of this part start threads, so a page runs them under the explorer
+# The chapters whose pages play the run of a failed cluster test.
+PLAYED = (
+    *("elections", "replication", "what-is-committed"),
+    *("elections-that-do-no-harm", "reading-without-writing", "handing-over"),
+)
 TEST_COMMAND = re.compile(r"b/(\w+)_test --gtest_brief=1(?: --gtest_filter='([^'-]+)')?")
 
 
@@ -87,24 +92,31 @@ def data(history: History, chapter: Chapter) -> dict[str, Any]:
             ]
             for file in editable(chapter.slug)
         },
-        "bugs": _bugs(history, chapter, [d for d in on_page if d.name == "break-it"]),
+        "bugs": _bugs(history, chapter),
         "commands": _commands(history, chapter, [d for d in on_page if d.name == "run"]),
     }
 
 
-def _bugs(history: History, chapter: Chapter, planted: Sequence[rst.Directive]) -> list[object]:
+def _bugs(history: History, chapter: Chapter) -> list[object]:
     found: list[object] = []
-    for directive in planted:
+    seen: Counter[str] = Counter()
+    on_page = rst.read(history.root / chapter.page, history.root).directives
+    for number, directive in enumerate(d for d in on_page if d.name == "break-it"):
         bug = coverage.break_of(history, directive, chapter)
+        if bug.stage != history.stages_of(chapter)[-1]:
+            continue
+        seen[bug.dies] += 1
         test = next(test for test in history.tests(bug.stage) if test.name == bug.dies)
         if bug.file in editable(chapter.slug) and test.file in record()[chapter.slug]["tests"]:
             found.append(
                 {
+                    "number": number,
                     "file": bug.file,
                     "line": bug.line,
                     "before": bug.before,
                     "after": bug.after,
-                    "test": [test.name, test.file, test.line, test.last_line],
+                    "test": bug.dies,
+                    "variant": bug.dies + (f"#{seen[bug.dies]}" if seen[bug.dies] > 1 else ""),
                 }
             )
     return found

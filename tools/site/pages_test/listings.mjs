@@ -27,6 +27,8 @@ export function hands(page) {
       await page.keyboard.insertText(replacement);
     },
     async result() {
+      // A button is busy while it fetches the editor's scripts. Only then does Cancel appear.
+      await page.locator(".listing-open[aria-busy]").waitFor({ state: "detached" });
       await part(".ex-cancel").waitFor({ state: "hidden", timeout: TIMEOUT_MS });
       await part(".ex-outcome").waitFor();
       return part(".ex-report").innerText();
@@ -90,6 +92,7 @@ export async function checkListings({ check, axe, browser, root }) {
     const expected = /LogCabin.*✗ Figure8\.AnOld.*earlier term.*TEST_F\(Figure8/s;
     assert.match(await it.result(), expected);
     assert.match(await it.part(".cm-planted").innerText(), /raftLog_\.term\(candidate\)/);
+    assert.match(await it.part(".run-story").textContent(), /S3 deletes 1 entry/);
     for (const colorScheme of ["dark", "light"]) {
       await page.emulateMedia({ colorScheme });
       assert.ifError((await axe(page, "raft-listings, .b-break, .b-run")) || null);

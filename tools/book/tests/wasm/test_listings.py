@@ -9,7 +9,7 @@ import pytest
 from book.checks import executed, listings
 from book.checks.outcome import Context
 from book.listings import offer
-from book.wasm.listings import pack
+from book.wasm.listings import pack, playable
 from weave.trees.history import History
 
 COMMIT = "code/raft/raft_commit.cpp"
@@ -25,6 +25,12 @@ def test_an_editable_file_is_in_no_unity_object():
     users = [order.source for order in built.first if COMMIT in order.files]
     assert users == [COMMIT]
     assert built.then[built.manifest["editable"][COMMIT]].source == COMMIT
+
+
+def test_a_test_with_its_own_copy_of_an_editable_file_is_omitted():
+    file = "code/rafttest/linearizable.cpp"
+    orders = pack.for_page("linearizability").first
+    assert [order.source for order in orders if file in order.files] == [file]
 
 
 def test_what_needs_real_threads_is_not_offered(history):
@@ -88,5 +94,50 @@ def test_rewrite_measures_only_the_stale_and_missing_chapters(tmp_path, monkeypa
     assert not executed.check(Context(rewrite=True)).skipped and len(measured) == 2
 
 
-def test_a_bug_that_only_breaks_the_build_does_not_count_as_caught():
-    assert listings.problem_of({"bug": {}, "filter": "A.B"}, {"passed": False, "isCaught": False})
+@pytest.mark.parametrize(
+    "change, problem",
+    [
+        ({"isCaught": False}, "does not fail A.B"),
+        ({"tests": [{"name": "A.Other", "how": "hung"}]}, "A.Other runs into the time limit"),
+        ({"leading": {"sentence": ""}}, "does not say what"),
+    ],
+)
+def test_a_bug_must_be_caught_in_time_and_explained(change, problem):
+    run = {"bug": {"test": "A.B"}}
+    caught = {"isCaught": True, "tests": [], "leading": {"sentence": "the vote was lost"}}
+    assert not listings.problem_of(run, caught)
+    assert problem in listings.problem_of(run, caught | change)
+
+
+def test_two_bugs_of_one_test_are_distinct_and_run_all_tests(history):
+    runs = listings.runs_of(history, history.story.chapter("write-ahead-log"))
+    one, other = [run for run in runs if "PowerCut" in run.get("bug", {}).get("test", "")]
+    assert one["bug"]["variant"] == other["bug"]["test"]  # the key of readers' stored edits
+    assert one["bug"]["variant"] != other["bug"]["variant"]
+    assert "filter" not in one
+
+
+HELPERS = """
+void tell(Cluster& cluster) {
+  cluster[1].step(m);
+}
+inline void tellTwice(Cluster& cluster, Config config = {}) {
+  tell(cluster);
+}
+class Fixture : public testing::Test {
+  Cluster cluster;
+};
+"""
+
+
+@pytest.mark.parametrize(
+    "test, expected",
+    [
+        ("TEST_F(Fixture, A) { cluster.campaign(1); }  // tell", True),
+        ("TEST_F(Fixture, A) { tellTwice(cluster); }", False),
+        ("TEST(A, B) { Cluster cluster; cluster.machine(1).write(); }", False),
+        ("TEST(A, B) { Progress progress; }", False),
+    ],
+)
+def test_a_test_that_bypasses_the_cluster_is_not_played(test, expected):
+    assert playable.is_playable(test, [HELPERS]) == expected

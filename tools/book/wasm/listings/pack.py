@@ -8,6 +8,7 @@ the unity object have inlined the original code.
 from __future__ import annotations
 
 import json
+from collections import defaultdict
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from functools import cache
@@ -16,13 +17,16 @@ from pathlib import Path
 from book.exercises import workspace
 from book.listings import offer
 from book.wasm import archive, packs, parts
+from book.wasm.listings import playable
 from book.wasm.objects import Order
 from weave import story
+from weave.cpp import testcases
 from weave.story import Chapter
 
 HERE = Path(__file__).parent
 GOOGLEMOCK = parts.GOOGLETEST.with_name("googlemock")
 MATCHERS = "gmock.cpp"
+RECORDER = "recorded_run.cpp"
 SCRIPTS = "code/rafttest/testdata/"
 ROOT_OF_SCRIPTS = "code/rafttest/testdata_test.cpp"
 # A page's standard library has no threads, so the tests get those of explored_tests.hpp.
@@ -68,7 +72,13 @@ def program(tree: dict[str, str], tests: Sequence[str]) -> list[str]:
     for test in tests:
         tree[test] = _adapted(test, tree)
     included = {name: text for test in tests for name, text in packs.closure(test, tree).items()}
-    sources = [*packs.library(tree, "".join(included.values())), *tests]
+    # A module's tests are compiled as one file, so that they instantiate each template only once.
+    unity: defaultdict[str, str] = defaultdict(str)
+    for test in tests:
+        name = test.removeprefix("code/")
+        unity[f"code/{name.partition('/')[0]}/all_test.cpp"] += f'#include "{name}"\n'
+    tree.update(unity)
+    sources = [*packs.library(tree, "".join(included.values())), *unity]
     if ROOT_OF_SCRIPTS.replace(".cpp", ".hpp") in included:
         tree[ROOT_OF_SCRIPTS] = '#define BOOK_ROOT "/book"\n' + tree[ROOT_OF_SCRIPTS]
         sources.append(ROOT_OF_SCRIPTS)
@@ -93,6 +103,10 @@ def build(
     if change:
         change(tree)
     sources = program(tree, tests)
+    plays = chapter.slug in offer.PLAYED
+    if plays:
+        tree[RECORDER] = (HERE / RECORDER).read_text(encoding="utf-8")
+        sources.append(RECORDER)
     read = {name for source in sources for name in packs.closure(source, tree)}
     shown = [name for name in original if name in read and name.endswith(".hpp")]
     scripts = [name for name in original if ROOT_OF_SCRIPTS in sources and name.startswith(SCRIPTS)]
@@ -110,6 +124,7 @@ def build(
         "scripts": scripts,
         "omitted": list(omitted),
         "tooLong": TOO_LONG,
+        "tests": _declared(original, tests, plays),
     }
     return ChapterPack(
         manifest,
@@ -118,6 +133,25 @@ def build(
         {"rest.o": parts.merged({f"{number}.o": order for number, order in enumerate(rest)})}
         | {name: orders[file] for file, name in apart.items()},
     )
+
+
+def _declared(tree: dict[str, str], files: Sequence[str], plays: bool) -> dict[str, object]:
+    """What the page needs to explain the failure of each test, by the test's name."""
+    found: dict[str, object] = {}
+    for file in files:
+        included = packs.closure(file, tree)
+        helpers = [tree[name] for name in included if "_test." in name and name != playable.CLUSTER]
+        lines = tree[file].splitlines()
+        for test in testcases.read(file, tree[file]):
+            text = "\n".join(lines[test.line - 1 : test.last_line])
+            found[test.name] = {
+                "file": file,
+                "first": test.first_line,
+                "last": test.last_line,
+                "invariants": test.invariants,
+                "isPlayable": plays and playable.is_playable(text, helpers),
+            }
+    return found
 
 
 def with_header(name: str, text: str, tree: dict[str, str]) -> str:
@@ -130,6 +164,7 @@ def with_header(name: str, text: str, tree: dict[str, str]) -> str:
 def _adapted(test: str, tree: dict[str, str]) -> str:
     # A page cannot measure CPU time.
     text = tree[test].replace("std::clock()", "(std::time(nullptr) * CLOCKS_PER_SEC)")
+    text = with_header("failure_details.hpp", text, tree)
     included = packs.closure(test, tree)
     if any(name.startswith("code/csp/") for name in included):
         for standard, explored in THREADS.items():

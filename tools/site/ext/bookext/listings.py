@@ -19,7 +19,7 @@ from sphinx.application import Sphinx
 from book.common.paths import in_repository
 from book.cpp.headers import SWITCHES
 from book.listings import offer
-from bookext import pane
+from bookext import pane, runs
 from weave.errors import WeaveError
 from weave.pages import coverage, rst
 from weave.pages.breaks import Break
@@ -112,6 +112,8 @@ def add_to_page(
         app.add_js_file("play/listings/start.js", type="module")
         for name in STYLES:
             app.add_css_file(f"play/{name}.css")
+        for name in runs.STYLES if data["slug"] in offer.PLAYED else ():
+            app.add_css_file(name)
 
 
 def setup(app: Sphinx) -> None:

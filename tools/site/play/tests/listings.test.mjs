@@ -10,6 +10,8 @@ const skips = { code: 0, said: "", report: reportOf({ result: "SKIPPED" }) };
 const fails = { code: 1, said: "", report: reportOf({ failures: [{ failure: "a.cpp:3\nlost" }] }) };
 const aborts = (said) => ({ code: null, said, fell: "it aborted", report: null });
 
+const files = new Map([["a.cpp", Buffer.from("TEST(S, A) {\n  set();\n  check();\n}")]]);
+
 /** `tests` has the outcome of each test of the suite S, or a function of the environment. */
 async function run(tests, options = {}, manifest = {}) {
   const started = [];
@@ -23,7 +25,7 @@ async function run(tests, options = {}, manifest = {}) {
       return tests[name].call?.(null, env) ?? tests[name];
     },
   };
-  const pack = { manifest: { scripts: [], omitted: [], tooLong: [], ...manifest } };
+  const pack = { manifest: { scripts: [], omitted: [], tooLong: [], ...manifest }, files };
   const built = { said: "", programs: [{}] };
   return { ...(await runTests(pack, built, { start: () => program, ...options })), started };
 }
@@ -56,6 +58,63 @@ test("a test that hangs ends the run, but one that crashes does not", async () =
     ["crashed", "hung", "stopped"],
   );
   assert.equal(result.headline, "2 of 2 tests fail. Some tests did not run.");
+});
+
+test("a time-out does not count as catching a bug", async () => {
+  assert.equal((await run({ A: { late: true } }, { first: "S.A" })).isCaught, false);
+});
+
+const check = (line, words) =>
+  `a.cpp:${line}\nValue of: ok\n  Actual: false\nExpected: true\n${words}`;
+const failsWith = (...texts) => ({
+  ...fails,
+  report: reportOf({ failures: texts.map((failure) => ({ failure })) }),
+});
+const RULE = "a vote must be durable";
+
+test("a failure with a sentence comes first, and a repeated check is shown once", async () => {
+  const { lines, fold } = await run({
+    Bare: failsWith(check(1, "seed 1"), check(1, "seed 2")),
+    Explained: failsWith(check(3, RULE)),
+    Same: failsWith(check(3, RULE)),
+  });
+  assert.deepEqual(lines.slice(0, fold.from), [
+    ...["✗ S.Explained", `  ${RULE}`, "    `ok` is false; it should be true", "    a.cpp:3"],
+    ...["✗ S.Bare", "  `ok` is false; it should be true", "    seed 1", "    a.cpp:1"],
+    "✗ S.Same",
+  ]);
+});
+
+test("a crash does not hide the check that failed before it", async () => {
+  const output = `code/a.cpp:3: Failure\nFailed\n${RULE}\n[ END OF FAILURE ]\nmine\n`;
+  const { lines, said } = await run({ A: aborts(output) });
+  assert.deepEqual(lines.slice(1, 4), [`  ${RULE}`, "    code/a.cpp:3", "  crashed: it aborted"]);
+  assert.equal(said, "S.A\n  mine");
+});
+
+test("a failed test is played only if its whole run was recorded truthfully", async () => {
+  const recording = (...kinds) =>
+    kinds.map((kind, seq) => `recorded: ${JSON.stringify({ seq, kind, lane: "1" })}\n`);
+  const played = (lines, isPlayable = true) => {
+    const tests = { "S.A": { file: "a.cpp", first: 1, last: 4, isPlayable } };
+    return run(
+      { A: (env) => (env ? aborts(lines.join("")) : failsWith(check(3, RULE))) },
+      {},
+      { tests },
+    );
+  };
+  const whole = recording("cluster", "state", "crash", "restart", "state", "isolate", "send");
+  const injected = recording("cluster", "state", "send", "undrawable");
+  const { trace, leading } = await played([...injected, ...whole]);
+  assert.deepEqual(
+    trace.events.map(({ kind }) => kind),
+    ["state", "partition", "send"],
+  );
+  assert.equal(trace.failure.detail, RULE);
+  assert.match(leading.source, /^→ +check/m);
+  const truncated = whole.filter((line) => !line.includes("isolate"));
+  for (const order of [[injected], [truncated], [whole, false]])
+    assert.equal((await played(...order)).trace, undefined);
 });
 
 test("each death statement must abort the program with its message", async () => {

@@ -81,7 +81,7 @@ export class Bench {
   #run(command) {
     this.#start(async (isWanted) => {
       const files = this.#files();
-      const options = { ...command, first: this.bug?.test[0] };
+      const options = { ...command, first: this.bug?.test };
       const result = await this.referee.test(files, options, this.#progress, isWanted);
       if (!isWanted()) return;
       this.tested = JSON.stringify(files);
@@ -171,7 +171,7 @@ export class Bench {
     const paths = Object.keys(this.pack.manifest.editable);
     const originals = Object.fromEntries(paths.map((path) => [path, textIn(this.pack, path)]));
     if (bug) originals[file] = withBug(originals[file], bug);
-    const edits = new Edits(this.chapter.slug, bug?.test[0] ?? OWN, originals);
+    const edits = new Edits(this.chapter.slug, bug?.variant ?? OWN, originals);
     if (edits.prefix !== this.edits?.prefix) {
       this.edits = edits;
       this.#load(); // which clears the editor's undo history

@@ -1,7 +1,8 @@
 // Shows a result of tests.js in a Report, with what the reader needs to interpret the result.
 
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
-import { make } from "../dom.js";
+import { TracePlayer } from "../animation/player.js";
+import { button, make } from "../dom.js";
 import { platformNote, shortName, textIn, unexecuted } from "./tests.js";
 
 const region = (label, text) =>
@@ -20,6 +21,7 @@ export class ResultNotes {
   #above = make("div", { class: "listing-notes" });
   #test = make("div", {});
   #below = make("div", {});
+  #player;
 
   constructor(chapter, report) {
     Object.assign(this, { chapter, report });
@@ -28,15 +30,16 @@ export class ResultNotes {
       report.outcome.parentElement,
       this.#above,
       report.lines,
+      report.fold,
       report.order,
       this.#test,
-      report.fold,
       report.heard,
       this.#below,
     ];
   }
 
   clear() {
+    this.#player?.stop();
     for (const part of [this.#above, this.#test, this.#below]) part.replaceChildren();
     this.markOutdated(false);
   }
@@ -53,16 +56,12 @@ export class ResultNotes {
   show(result, { pack, edits, files, bug, bugBox }) {
     this.clear();
     this.report.show(result.headline, result);
+    this.report.count.textContent = _("Details of the other failures");
     const edited = Object.keys(files).filter((path) => files[path] !== edits.originals[path]);
     // The chapter's explanation holds only for the bug as the chapter shows it.
     if (result.isCaught && !edited.length) this.#explain(bugBox);
-    if (bug) {
-      const [name, file, first, last] = bug.test;
-      const source = textIn(pack, file)
-        .split("\n")
-        .slice(first - 1, last);
-      this.#test.append(fold(_("The source of {name}", { name }), source.join("\n"), true));
-    }
+    if (result.trace) this.#play(result.trace);
+    if (result.leading) this.#describeTest(result.leading);
     const joined = (texts) => edited.map((path) => texts[path]).join("\n");
     const note = platformNote(result, joined(edits.originals), joined(files), this.chapter.threads);
     if (note) this.say(note);
@@ -71,6 +70,39 @@ export class ResultNotes {
     const signs = { passed: "✓", skipped: "–", stopped: "–" };
     const tests = result.tests.map(({ name, how }) => `${signs[how] ?? "✗"} ${name}`);
     this.#below.append(fold(_("The result of each test"), tests.join("\n")));
+  }
+
+  #play(trace) {
+    this.#player = new TracePlayer(trace, { isCompact: true });
+    const heading = _("The run of {name} on this code, up to its failure", { name: trace.title });
+    const summary = make("summary", {}, heading);
+    const box = make(
+      "details",
+      { class: "listing-run", open: true },
+      summary,
+      this.#player.element,
+    );
+    this.#test.append(box);
+    this.#player.go(this.#player.run.last.number);
+    const watch = () => {
+      box.open = true;
+      for (const part of [box, this.#player.controls.bar])
+        part.scrollIntoView({ block: "nearest" });
+      this.#player.play();
+    };
+    this.#above.append(button(_("Watch the failing run"), watch, { class: "listing-watch" }));
+  }
+
+  /** Quotes the invariants that a failed test checks from the chapter, and shows its source. */
+  #describeTest({ name, invariants, source }) {
+    const shown = fold(_("The source of {name}", { name }), source, true);
+    for (const id of invariants) {
+      const box = document.getElementById(id.toLowerCase().replaceAll("_", "-"));
+      const rule = box?.querySelector("p + p")?.textContent;
+      if (rule)
+        shown.lastChild.before(make("p", {}, _("This test checks {id}: {rule}", { id, rule })));
+    }
+    this.#test.append(shown);
   }
 
   #explain(bugBox) {
@@ -88,6 +120,7 @@ export class ResultNotes {
       edited.length
         ? _("The run included your edits of {files}.", { files: listed(edited.map(shortName)) })
         : _("You have not edited the code."),
+      _("Only this chapter's tests ran."),
       missed.length &&
         _("These tests never execute {names}, which you changed.", { names: listed(missed) }),
       passed &&

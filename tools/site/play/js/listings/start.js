@@ -6,7 +6,7 @@
 //   slug, stage, pack
 //   threads     whether the tests run under the explorer
 //   functions   for each editable file, [name, first line, last line, whether a test executes it]
-//   bugs        {file, line, before, after, test: [name, file, first line, last line]}
+//   bugs        {number, file, line, before, after, test, variant}; `number` is its box, from 0
 //   commands    {filter, omitted} for each test command: see runTests
 
 import { _ } from "../../../../drawing/language.js";
@@ -21,6 +21,7 @@ let bench;
 /** Returns a button that opens the editor with `what`: see Bench.open. */
 function opener(label, title, what) {
   const open = async () => {
+    made.ariaBusy = "true";
     try {
       const { Bench } = await import("./bench.js");
       (bench ??= new Bench(place, chapter)).open(made, what);
@@ -29,6 +30,7 @@ function opener(label, title, what) {
         make("span", { role: "alert" }, _("The editor can't be fetched ({message}).", error)),
       );
     }
+    made.ariaBusy = null;
   };
   const made = button(label, open, { class: "listing-open", title });
   return made;
@@ -53,10 +55,8 @@ function addButtons(listings) {
     const title = _("Edit this file, and run the chapter's tests in your browser");
     addToCaption(figure, opener(_("Edit and run"), title, { file: figure.dataset.file, line }));
   }
-  for (const box of all(".b-break")) {
-    const test = box.querySelector(".b-where code").textContent.replace(/\s|\u200b/g, "");
-    const line = Number(box.querySelector(".x-del").dataset.o);
-    const bug = chapter.bugs.find((each) => each.test[0] === test && each.line === line);
+  for (const [number, box] of all(".b-break").entries()) {
+    const bug = chapter.bugs.find((each) => each.number === number);
     const title = _("Apply this bug, and run the chapter's tests in your browser");
     if (bug) addToCaption(box, opener(_("Try it"), title, { bug, box }));
   }

@@ -3,12 +3,22 @@
 // A result says which tests ran, and which did not. It never calls the code correct.
 
 import { _, joinSentences, listed, ngettext } from "../../../../drawing/language.js";
-import { compiler, diagnostics, failure } from "../../../../judge/explain.js";
-import { ListingFailed, PATIENT, names, printed, runOne } from "../../../../judge/tests.js";
-import { linesOf, part, verdict } from "../../../../judge/verdict.js";
+import { compiler, diagnostics } from "../../../../judge/explain.js";
+import {
+  ListingFailed,
+  PATIENT,
+  lastWords,
+  names,
+  printed,
+  runOne,
+} from "../../../../judge/tests.js";
+import { linesOf } from "../../../../judge/verdict.js";
+import { ranked, reportOf, sourceOf } from "./failures.js";
+import { traceOf } from "./recorded_run.js";
 
-// Where a line of GoogleTest or of the explorer follows debug output that lacks its newline.
-const MISSING_NEWLINE = /(?<=.)(?=\[ +(?:OK|FAILED) +\] |order: \{)/g;
+// A failure in a test's output: see tools/book/wasm/listings/failure_details.hpp.
+const PRINTED_FAILURE = /(code\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
+const RECORDINGS = 4; // the failed tests that may run again in search of a run to play
 const FAILED = ["failed", "crashed", "hung"];
 
 export const textIn = ({ files }, path) => new TextDecoder().decode(files.get(path));
@@ -27,8 +37,10 @@ export function withBug(text, { line, before, after }) {
  * is the result of Builder.build, and `start(bytes)` returns a Program. `omitted` are the test
  * files that the pack lacks for this filter.
  *
- * Returns {passed, headline, lines, fold, tests, isCaught, said, diagnostics, order}. Each of the
- * `tests` is {name, how, said}, and `isCaught` says that the test `first` failed.
+ * Returns {passed, headline, lines, fold, tests, isCaught, said, diagnostics, order, leading,
+ * trace}. Each of the `tests` is {name, how, said}. `isCaught` says that the test `first` failed
+ * before its time limit. `leading` is the {name, sentence, invariants, source} of the first test in
+ * `lines`, and `trace` is a failed test's run, for the player.
  */
 export async function runTests(pack, built, { start, filter, omitted, first, tell = () => {} }) {
   const common = {
@@ -42,13 +54,31 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
     return { ...common, headline, lines: compiler(built.said) };
   }
   const program = start(built.programs[0].bytes);
-  const isFirst = (name) => `/${name}/`.includes(`/${first}/`);
+  const isFirst = (name) => declaredName(name) === first;
   try {
     const all = await names(program, PATIENT, filter);
     all.sort((one, other) => isFirst(other) - isFirst(one));
     const tests = await runEach(program, pack, all, tell);
-    const isCaught = tests.some(({ name, how }) => isFirst(name) && FAILED.includes(how));
-    return { ...common, ...described(tests, omitted ?? pack.manifest.omitted), isCaught };
+    const candidates = ranked(
+      tests
+        .filter(({ how }) => FAILED.includes(how))
+        .map((test) => ({
+          ...test,
+          isOfBug: isFirst(test.name),
+          declared: pack.manifest.tests?.[declaredName(test.name)],
+        })),
+    );
+    const trace = await recorded(program, candidates);
+    const failed = ranked(
+      candidates.map((test) => ({ ...test, isPlayed: test.name === trace?.title })),
+    );
+    return {
+      ...common,
+      ...described(tests, failed, omitted ?? pack.manifest.omitted),
+      isCaught: failed.some(({ isOfBug, how }) => isOfBug && how !== "hung"),
+      leading: failed[0]?.declared && aboutTest(failed[0], pack),
+      trace,
+    };
   } catch (error) {
     if (!(error instanceof ListingFailed)) throw error;
     const headline = _("The program failed before its first test.");
@@ -56,6 +86,32 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
   } finally {
     program.close();
   }
+}
+
+/** Removes the parameters from a name such as Prefix/Suite.Test/0 or Suite/0.Test. */
+const declaredName = (name) =>
+  name.replace(/^(?:\w+\x2f)?([A-Za-z]\w*)(?:\x2f\d+)?(\.\w+).*/, "$1$2");
+
+function aboutTest(test, pack) {
+  const { invariants, file } = test.declared;
+  return {
+    name: test.name,
+    sentence: test.checks[0].sentence ?? "",
+    invariants,
+    source: sourceOf(test, textIn(pack, file)),
+  };
+}
+
+/** Runs failed tests again with the recorder, and returns the first trace that can be played. */
+async function recorded(program, failed) {
+  const playable = failed.filter(({ how, declared }) => how !== "hung" && declared?.isPlayable);
+  for (const { name, first } of playable.slice(0, RECORDINGS)) {
+    const order = { args: [`--gtest_filter=${name}`], env: { RECORD_RUN: 1 } };
+    const trace = traceOf((await program.run(order, PATIENT.test)).said);
+    if (trace)
+      return { ...trace, title: name, failure: { detail: first.sentence ?? first.details[0] } };
+  }
+  return undefined;
 }
 
 async function runEach(program, pack, all, tell) {
@@ -78,11 +134,9 @@ async function runEach(program, pack, all, tell) {
  */
 async function runWithDeaths(program, name, files) {
   let first;
-  const run = async (...order) => {
-    first = await program.run(...order);
-    return { ...first, said: first.said?.replace(MISSING_NEWLINE, "\n") };
-  };
+  const run = async (...order) => (first = await program.run(...order));
   const test = await runOne({ run, reportAt: program.reportAt }, name, PATIENT.test, { files });
+  if (test.how === "crashed") return withFailures(test, first);
   if (test.how !== "passed") return test;
   if (test.isSkipped) return { ...test, how: "skipped" };
   const [properties] = JSON.parse(first.report).testsuites[0].testsuite;
@@ -99,14 +153,17 @@ async function runWithDeaths(program, name, files) {
   return test;
 }
 
-function described(tests, omitted) {
-  const where = (...hows) => tests.filter(({ how }) => hows.includes(how));
-  const [passed, failed] = [where("passed"), where(...FAILED)];
-  const { lines, fold } = verdict(
-    failed.map(({ name, message }) =>
-      part(name, false, ["", ...failure(message).map(withoutBytes)]),
-    ),
-  );
+/** Adds the checks that failed before a test crashed, which often explain the crash. */
+function withFailures(test, done) {
+  const failures = [...test.said.matchAll(PRINTED_FAILURE)].map(([, place, text]) => place + text);
+  const said = printed(test.said, failures).join("\n");
+  return { ...test, failures, message: lastWords({ ...done, said }) };
+}
+
+function described(tests, failed, omitted) {
+  const where = (wanted) => tests.filter(({ how }) => how === wanted);
+  const passed = where("passed");
+  const { lines, fold } = reportOf(failed);
   const ran = passed.length + failed.length;
   const notRun = [
     remark(_("Not run, because a test did not finish: {names}"), bySuite(where("stopped"))),
@@ -133,9 +190,6 @@ function described(tests, omitted) {
   };
 }
 
-/** GoogleTest's matchers print an object as its bytes, which tell a reader nothing. */
-const withoutBytes = (line) => line.replace(/\d+-byte object <[^>]*>/g, "…");
-
 const remark = (sentence, items, sign = "–") =>
   items.length ? [`${sign} ${sentence.replace("{names}", () => listed(items))}`] : [];
 
@@ -147,8 +201,8 @@ function bySuite(tests) {
 }
 
 /** The lines that a test's code printed, below the test's name. */
-function output({ name, how, said }) {
-  const lines = how === "skipped" ? [] : printed(said);
+function output({ name, how, said, failures }) {
+  const lines = how === "skipped" ? [] : printed(said, failures);
   return lines.length ? [name, ...lines.map((line) => `  ${line}`)] : [];
 }
 

@@ -1,6 +1,5 @@
 // Runs workers in a real browser, because Node cannot switch stacks: see stacks.js.
 import { readFileSync } from "node:fs";
-import { chromium } from "playwright-core";
 
 const PROGRAM = process.env.BOOK_CHROMIUM;
 const SITE = "http://localhost/"; // there is no server; requests are intercepted here
@@ -9,6 +8,8 @@ let opened;
 const handlers = new Map(); // each worker's message handler, by number
 
 async function open(script) {
+  // Every worker of world.mjs loads this module, and importing Playwright takes seconds.
+  const { chromium } = await import("playwright-core");
   const browser = await chromium.launch({
     executablePath: PROGRAM,
     args: ["--headless", "--no-sandbox", "--disable-gpu"],

@@ -11,17 +11,30 @@ import { runTests, textIn, withBug } from "../../js/listings/tests.js";
 import { close } from "./chromium.mjs";
 import { archive, builder, programOf } from "./world.mjs";
 
+const BUSY_FACTOR = 10; // the factor by which a busy machine may exceed a time limit
+
+/** Returns a Program whose time limit counts CPU time, so that other checks cannot make it late. */
+function start(bytes) {
+  const program = programOf(place, bytes);
+  const run = program.run.bind(program);
+  program.run = async (order, seconds) => {
+    const before = process.cpuUsage();
+    const done = await run(order, seconds * BUSY_FACTOR);
+    return process.cpuUsage(before).user > seconds * 1e6 ? { late: true } : done;
+  };
+  return program;
+}
+
 const [request, out] = process.argv.slice(2);
 const { place, native, runs } = JSON.parse(readFileSync(request, "utf8"));
 const made = await builder(place, native);
-const start = (bytes) => programOf(place, bytes);
 const results = [];
 try {
   for (const { pack: path, files = {}, bug, filter } of runs) {
     const pack = unpack(archive(path));
     if (bug) files[bug.file] = withBug(textIn(pack, bug.file), bug);
     const built = await made.build(pack, files);
-    results.push(await runTests(pack, built, { start, filter, first: bug?.test[0] }));
+    results.push(await runTests(pack, built, { start, filter, first: bug?.test }));
   }
 } finally {
   made.tools.close?.();
