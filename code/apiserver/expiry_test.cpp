@@ -50,6 +50,7 @@ TEST(LeaseManager, GrantsAgainAfterAFailure) {
 // INV-KUBERNETES-4
 TEST(LeaseManager, AnUpdatedEventOutlivesItsFirstLease) {
   InProcessEtcd etcd;
+  etcd.beforeCall = retryLimit();
   std::int64_t now = 0;
   LeaseManager leases(etcd, 3600, [&] { return now; });
   Storage events(etcd, "/registry/events/", &leases);

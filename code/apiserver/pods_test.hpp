@@ -8,6 +8,7 @@
 
 #include "apiserver/in_process_etcd.hpp"
 #include "apiserver/storage.hpp"
+#include "base/loop_limit_test.hpp"
 #include "base/text.hpp"
 
 namespace apiserver::test {
@@ -37,8 +38,14 @@ inline UpdateFunction append(const std::string& suffix) {
   return [suffix](const Object& old) -> Result<std::string> { return old.data + suffix; };
 }
 
+// Returns a function that aborts the test if an endless retry loop keeps calling it.
+inline std::function<void()> retryLimit() {
+  base::LoopLimit limit("a request must not be retried forever");
+  return [limit]() mutable { ++limit; };
+}
+
 struct Pods {
-  explicit Pods(watch::Sizes sizes = {}) : etcd(sizes) {}
+  explicit Pods(watch::Sizes sizes = {}) : etcd(sizes) { etcd.beforeCall = retryLimit(); }
 
   // These four functions act as another client, whose calls are not recorded.
   void put(const std::string& name, const std::string& data) {
@@ -52,7 +59,8 @@ struct Pods {
 
   // Runs `action` once, just before the storage's `nth` call from now, counting from 1.
   void beforeCall(int nth, std::function<void()> action) {
-    etcd.beforeCall = [nth, action = std::move(action)]() mutable {
+    etcd.beforeCall = [nth, action = std::move(action), count = retryLimit()]() mutable {
+      count();
       if (--nth == 0) action();
     };
   }

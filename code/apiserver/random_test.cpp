@@ -73,7 +73,9 @@ class RandomRun {
 
   void increment(const std::string& name) {
     int calls = 0;
+    const auto count = retryLimit();
     const auto addOne = [&](const Object& old) -> Result<std::string> {
+      count();
       if (++calls > 1) ++coverage_.retries;
       return std::to_string(std::stoi(old.data) + 1);
     };
