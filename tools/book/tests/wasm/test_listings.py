@@ -33,6 +33,12 @@ def test_a_test_with_its_own_copy_of_an_editable_file_is_omitted():
     assert [order.source for order in orders if file in order.files] == [file]
 
 
+def test_only_the_tests_report_the_error_of_a_result_without_a_value():
+    orders = pack.for_page("mvcc").first
+    reporting = [o.source for o in orders if "reportMissingValue" in o.files.get(pack.RESULT, "")]
+    assert reporting == ["code/mvcc/all_test.cpp"]
+
+
 def test_what_needs_real_threads_is_not_offered(history):
     data = offer.data(history, history.story.chapter("storage-on-its-own-thread"))
     assert not data["commands"]

@@ -1,5 +1,6 @@
 // Adds details to the failures that a page shows: the fields of a struct, the error
-// behind a true or false value, and a line that ends each failure in the output.
+// behind a truth value or a missing value, and a line that ends each failure in the
+// output.
 #pragma once
 
 #include <gtest/gtest.h>
@@ -61,6 +62,24 @@ testing::AssertionResult truthOf(const T& value) {
   return testing::AssertionResult(value);
 }
 
+inline const char* lastFile = nullptr;  // of the check that the test began last
+inline int lastLine = 0;
+
+inline int beginCheck(const char* file, int line) {
+  lastFile = file;
+  lastLine = line;
+  return 0;
+}
+
+/// pack.py makes a Result call this before it aborts for lack of a value.
+inline void reportMissingValue(std::error_code error) {
+  const auto* test = testing::UnitTest::GetInstance()->current_test_info();
+  if (lastFile == nullptr) beginCheck(test->file(), test->line());
+  ADD_FAILURE_AT(lastFile, lastLine)
+      << "a call at or after this line must succeed, but it returned "
+      << base::printers::describe(error);
+}
+
 /// A test that crashes writes no report, so the page reads its failures from the output.
 class FailureEnds : public testing::EmptyTestEventListener {
   void OnTestPartResult(const testing::TestPartResult& result) override {
@@ -86,6 +105,13 @@ class testing::internal::UniversalPrinter<T> {
     *out << fields.text;
   }
 };
+
+// Each of GoogleTest's checks starts with this macro.
+#undef GTEST_AMBIGUOUS_ELSE_BLOCKER_
+#define GTEST_AMBIGUOUS_ELSE_BLOCKER_           \
+  switch (page::beginCheck(__FILE__, __LINE__)) \
+  case 0:                                       \
+  default:
 
 #undef EXPECT_TRUE
 #undef EXPECT_FALSE

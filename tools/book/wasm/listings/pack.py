@@ -35,6 +35,13 @@ THREADS = {
     "std::future": "page::Future",
     "std::async(std::launch::async,": "page::async(",
 }
+ALL_TESTS = "all_test.cpp"
+# A test that takes the value of a failed Result aborts. In a page, it first reports the error.
+RESULT = "code/base/result.hpp"
+NAMES_THE_ERROR = (
+    "static Pointer checked(Pointer value) {",
+    "Pointer checked(Pointer value) const { if (!value) page::reportMissingValue(error());",
+)
 # These tests exceed the explorer's limit of steps, so the page reports that it did not run them.
 TOO_LONG = ["Run.ManyCallersAtOnceMeetOnlyAtTheDoors"]
 
@@ -76,7 +83,7 @@ def program(tree: dict[str, str], tests: Sequence[str]) -> list[str]:
     unity: defaultdict[str, str] = defaultdict(str)
     for test in tests:
         name = test.removeprefix("code/")
-        unity[f"code/{name.partition('/')[0]}/all_test.cpp"] += f'#include "{name}"\n'
+        unity[f"code/{name.partition('/')[0]}/{ALL_TESTS}"] += f'#include "{name}"\n'
     tree.update(unity)
     sources = [*packs.library(tree, "".join(included.values())), *unity]
     if ROOT_OF_SCRIPTS.replace(".cpp", ".hpp") in included:
@@ -176,6 +183,8 @@ def _adapted(test: str, tree: dict[str, str]) -> str:
 
 
 def _compiled(source: str, tree: dict[str, str]) -> Order:
+    if source.endswith(ALL_TESTS) and RESULT in tree:
+        tree = tree | {RESULT: tree[RESULT].replace(*NAMES_THE_ERROR)}
     order = packs.compiled(source, tree)
     if any("<gmock/" in text for text in packs.closure(source, tree).values()):
         return replace(order, files=order.files | _gmock_headers())

@@ -85,6 +85,13 @@ test("a failure with a sentence comes first, and a repeated check is shown once"
   ]);
 });
 
+test("a matcher's description is not mistaken for the test's sentence", async () => {
+  const expected = "has 2 elements where\nelement #0 is equal to 1,\nelement #1 is equal to 2";
+  const text = `a.cpp:3\nValue of: log\nExpected: ${expected}\n  Actual: { 1 }\n${RULE}`;
+  const { lines } = await run({ A: failsWith(text) });
+  assert.deepEqual(lines.slice(1, 3), [`  ${RULE}`, "    `log` is { 1 }; it should be { 1, 2 }"]);
+});
+
 test("a crash does not hide the check that failed before it", async () => {
   const output = `code/a.cpp:3: Failure\nFailed\n${RULE}\n[ END OF FAILURE ]\nmine\n`;
   const { lines, said } = await run({ A: aborts(output) });

@@ -15,6 +15,22 @@ const INVARIANT = /^(?:.*?(code\x2f\S+:\d+): )?broken invariant: (.*)/;
 const VALUES =
   /^(?:(?:Expected|Value of:|The difference between|Failed$| {2}|.* evaluates to ).*\n)*(?:With diff:\n(?:[-+@ ].*\n)*)?/m;
 
+// A matcher describes its expectation, and sometimes the mismatch, on several lines.
+const MATCHER =
+  /^(Value of: .*)\nExpected: ([^]*?)\n( {2}Actual: .*)(?:\n(?:and |element #|matcher #).*)*/;
+
+/** Rewrites a matcher's failure in the form of EXPECT_TRUE's, which `failure` puts into words. */
+function withPlainMatcher(text) {
+  return text.replace(MATCHER, (all, code, expected, actual) => {
+    const wanted = expected
+      .replace(/^has \d+ elements? (?:where\n|that )(.*)/s, "{ $1 }")
+      .replace(/element #\d+ |is equal to |^is /g, "")
+      .replace(/^has /, "a value that has ")
+      .replaceAll("\n", " ");
+    return `${code}\n${actual}\nExpected: ${wanted}`;
+  });
+}
+
 /** A seed, an index or a label such as "at revision 3" explains nothing. */
 const isSentence = (line) => line.match(/\b[a-z]{2,}\b/gi)?.length >= 4;
 
@@ -38,7 +54,7 @@ function checkOf(text) {
   }
   const place = PLACE.exec(head)?.[0];
   if (!place) return { details: shortened([head, ...rest]) };
-  const [body, trace = ""] = `${rest.join("\n")}\n`.split("Google Test trace:\n");
+  const [body, trace = ""] = withPlainMatcher(`${rest.join("\n")}\n`).split("Google Test trace:\n");
   const [values] = VALUES.exec(body);
   const isNew = (line) => line && !values.includes(`the error "${line}"`);
   const message = body.slice(values.length).split("\n").filter(isNew);
@@ -71,8 +87,8 @@ export function ranked(failed) {
   const merits = ({ isOfBug, how, checks, first, isPlayed }) => [
     isOfBug,
     checks[0].sentence,
-    first.sentence,
     how !== "crashed",
+    first.sentence,
     isPlayed,
   ];
   const score = (test) => merits(test).reduce((sum, merit) => 2 * sum + Boolean(merit), 0);
