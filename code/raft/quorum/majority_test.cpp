@@ -27,7 +27,8 @@ TEST(MajorityConfig, KeepsItsVotersAscendingAndOnce) {
   voters.insert(2);
   voters.insert(0x10);
   voters.insert(4);
-  EXPECT_EQ(voters.ids(), (std::vector<NodeId>{1, 2, 3, 4, 0x10}));
+  EXPECT_EQ(voters.ids(), (std::vector<NodeId>{1, 2, 3, 4, 0x10}))
+      << "adding an existing voter must not give it a second vote";
   voters.erase(5);
   voters.erase(1);
   EXPECT_EQ(voters.ids(), (std::vector<NodeId>{2, 3, 4, 0x10}));
