@@ -111,6 +111,12 @@ def grade(
         show_default=False,
         help="With --submissions: a Moodle assignment's grading worksheet (CSV) to fill in.",
     ),
+    overwrite_marks: bool = typer.Option(
+        False,
+        "--overwrite-marks",
+        help="With --moodle: replace the marks that the worksheet already has. Default: keep them, "
+        "and list the differences in review.csv.",
+    ),
     similarity: Optional[Path] = typer.Option(
         None,
         "--similarity",
@@ -124,11 +130,15 @@ def grade(
     from book.exercises import grading
     from book.grading import batch
 
+    if overwrite_marks and not moodle:
+        raise Refusal("--overwrite-marks requires --moodle", "add --moodle FILE")
     if submissions:
         if form not in ("table", "github") or hidden:
             batch.reject_formats()
         named, github = list(exercises or []), form == "github"
-        graded = batch.run(submissions, named, course, out, jobs, github, moodle, similarity)
+        graded = batch.run(
+            submissions, named, course, out, jobs, github, moodle, similarity, overwrite_marks
+        )
         raise typer.Exit(not graded)
     if course or jobs or moodle or similarity:
         raise Refusal(

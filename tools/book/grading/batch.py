@@ -71,6 +71,7 @@ def run(
     github: bool = False,
     moodle: Path | None = None,
     compared: Path | None = None,
+    overwrite_marks: bool = False,
 ) -> bool:
     """Grades the submissions, and returns whether all of them could be graded. With `github`, there
     is one submission, whose points the workflow shows. `moodle` is the assignment's grading
@@ -135,7 +136,7 @@ def run(
         "folder."
     )
     if sheet:
-        _fill_worksheet(sheet, batch, submitted)
+        _fill_worksheet(sheet, batch, submitted, overwrite_marks)
     elif (out / MOODLE).exists():
         stale = f"{shown(out / MOODLE)} is from an earlier run"
         batch.review.add(Concern("", stale, "add --moodle before you upload it", withholds=False))
@@ -146,13 +147,23 @@ def run(
     return not batch.failed
 
 
-def _fill_worksheet(sheet: worksheet.Worksheet, batch: Batch, names: list[str]) -> None:
+def _fill_worksheet(
+    sheet: worksheet.Worksheet, batch: Batch, names: list[str], overwrite: bool
+) -> None:
+    differences: list[Concern] = []
     for name in names:
         if name not in batch.rows or batch.review.withholding(name):
-            sheet.clear(name)
+            batch.review.add(*sheet.withhold(name))
         else:
             points, max_points = batch.course.total(batch.rows[name])
-            sheet.fill(name, points / max_points if max_points else 0, batch.rows[name])
+            share = points / max_points if max_points else 0
+            differences += sheet.fill(name, share, batch.rows[name], overwrite)
+    batch.review.add(*differences)
+    if differences:
+        terminal.line(
+            f"Marks kept from the worksheet although the grader's differ: {len(differences)}. "
+            "To accept the grader's marks, add --overwrite-marks."
+        )
     write_if_changed(batch.out / MOODLE, sheet.text())
     terminal.line(f"Upload {shown(batch.out / MOODLE)} to Moodle to import the grades.")
 

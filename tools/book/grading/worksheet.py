@@ -9,14 +9,13 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from functools import cached_property
-from html import escape
 from pathlib import Path
 
 from book.common import spreadsheets
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises.grades import Grade, plain
-from book.grading import people
+from book.grading import comments, people
 from book.grading.people import Person
 from book.grading.review import Concern
 
@@ -32,6 +31,7 @@ NON_IDENTIFYING = (
     "grade can be changed",
     "online text",
 )
+NUMBER = re.compile(r"\d+([.,]\d+)?")  # some locales use a decimal comma
 REMEDY = "download the assignment's grading worksheet again, in English, with points as grades"
 RENAME = "name the folder after the student's email address in the worksheet"
 
@@ -81,27 +81,38 @@ class Worksheet:
                 problem = f"Moodle has a submission of {self._label(at)}, but the folder has none"
                 yield Concern("", problem, "download all submissions again", withholds=False)
 
-    def clear(self, name: str) -> None:
-        """Removes an earlier mark from every row that the submission may belong to."""
+    def withhold(self, name: str) -> list[Concern]:
+        """Enters no mark for a submission, and returns a concern for each mark that a matching row
+        already has. Such a mark stays, because the teacher may have entered it after a review."""
+        kept = []
         for at in self._matching_rows(name):
-            self.rows[at][self.columns[GRADE]] = ""
-            if self._cell(at, FEEDBACK).startswith("<pre>"):  # a teacher's own comment stays
-                self.rows[at][self.columns[FEEDBACK]] = ""
+            if mark := self._mark(at):
+                problem = f"the worksheet's mark {mark} for {self._label(at)} is kept"
+                kept.append(Concern(name, problem, "check that mark", withholds=False))
+            else:
+                self._set_comment(at, "")
+        return kept
 
-    def fill(self, name: str, share: float, grades: list[Grade]) -> None:
-        """Enters the marks of a submission about which `concerns` reports nothing."""
-        (row,) = (self.rows[at] for at in self._matching_rows(name))
-        max_grade = float(
-            row[self.columns[MAX_GRADE]].replace(",", ".")
-        )  # some locales use a decimal comma
-        row[self.columns[GRADE]] = str(plain(share * max_grade))
-        if FEEDBACK in self.columns:
-            feedback = [
-                f"{g.name}: {g.score} of {plain(g.max_points)}\n{g.output}\n" for g in grades
-            ]
-            row[self.columns[FEEDBACK]] = (
-                f"<pre>{escape(chr(10).join(feedback), quote=False)}</pre>"
-            )
+    def fill(self, name: str, share: float, grades: list[Grade], overwrite: bool) -> list[Concern]:
+        """Enters the mark of a submission about which `concerns` reports nothing. If the row has a
+        different mark and `overwrite` is not set, leaves the row alone and returns a concern."""
+        (at,) = self._matching_rows(name)
+        old, new = self._mark(at), plain(share * _number(self._cell(at, MAX_GRADE)))
+        if old and not overwrite and not (NUMBER.fullmatch(old) and _number(old) == new):
+            problem = f"the worksheet's mark {old} is kept, but the grader gives {new}"
+            remedy = f"to accept {new}, empty that cell or add --overwrite-marks"
+            return [Concern(name, problem, remedy, withholds=False)]
+        self.rows[at][self.columns[GRADE]] = str(new)
+        self._set_comment(at, comments.generate(grades))
+        return []
+
+    def _mark(self, at: int) -> str:
+        mark = self._cell(at, GRADE)
+        return "" if mark == "-" else mark
+
+    def _set_comment(self, at: int, comment: str) -> None:
+        if FEEDBACK in self.columns and not comments.is_by_teacher(self._cell(at, FEEDBACK)):
+            self.rows[at][self.columns[FEEDBACK]] = comment
 
     @cached_property
     def _persons(self) -> list[Person]:
@@ -149,6 +160,10 @@ class Worksheet:
         return text.getvalue()
 
 
+def _number(cell: str) -> float:
+    return float(cell.replace(",", "."))
+
+
 def load(file: Path) -> Worksheet:
     head, rows = spreadsheets.read(file, [[ID], [GRADE], [MAX_GRADE]])
     columns = {spreadsheets.heading(name): number for number, name in enumerate(head)}
@@ -157,8 +172,6 @@ def load(file: Path) -> Worksheet:
     for row in rows:
         if not "".join(row[len(head) :]).strip():  # spreadsheets add and drop empty last cells
             row[:] = (row + [""] * len(head))[: len(head)]
-        if len(row) != len(head) or not re.fullmatch(
-            r"\d+([.,]\d+)?", row[columns[MAX_GRADE]].strip()
-        ):
+        if len(row) != len(head) or not NUMBER.fullmatch(row[columns[MAX_GRADE]].strip()):
             raise Refusal(f"{shown(file)}: the row of {row[0]} has no valid {MAX_GRADE}", REMEDY)
     return Worksheet(head, rows, columns)

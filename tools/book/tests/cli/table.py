@@ -77,6 +77,12 @@ TEACHER = (
         "./book grade --submissions class --course course.toml --out marks && cat marks/*.csv",
         r"ada,[1-9].*\nbob,0",
     ),
+    Row(
+        "printf 'Identifier,Grade,Maximum Grade\\nbob,7,10\\n' > worksheet.csv && "
+        "./book grade --submissions class --course course.toml --out marks "
+        "--moodle worksheet.csv --overwrite-marks && cat marks/moodle.csv",
+        "bob,0,10",
+    ),
     Row("./book gradescope course.toml grader.zip", "Wrote the autograder"),
     Row("python3 -m zipfile -e grader.zip source && cp -r sheet submission && ls source", "setup"),
     Row(f"{IN_GRADESCOPE} ./book autograder --prepare", "✓ Checking", skip_if="^bwrap:"),

@@ -108,7 +108,7 @@ def generated(folder, seed):
     rng.shuffle(rows)
     put(folder / "times.csv", spreadsheets.to_csv([["Sheet 1"], ["submission", "time"], *rows]))
     sheet = [
-        [f"Participant {each.id}", each.name, f"{each.id}@example.org", "Submitted", "1", "10"]
+        [f"Participant {each.id}", each.name, f"{each.id}@example.org", "Submitted", "", "10"]
         for each in students
         for _ in range(each.enrolments)
     ]
