@@ -67,3 +67,5 @@ copybutton_prompt_text = "$ "
 html_context = {"book_base": os.environ.get("BOOK_BASE", "/")}
 # Where mistakes are reported, as https://github.com/OWNER/NAME; empty where nobody knows.
 book_repository = os.environ.get("BOOK_REPOSITORY", "")
+# The address of the published site, which link previews need for their image.
+book_url = os.environ.get("BOOK_URL", "")

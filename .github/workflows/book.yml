@@ -31,6 +31,8 @@ jobs:
       - run: .ci/run
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
       - run: ./book test --only core --only etcd-names # core now runs etcd's own test scripts
+      - run: echo "BOOK_URL=${CUSTOM:-https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}}" >> "$GITHUB_ENV"
+        env: { CUSTOM: "${{ vars.BOOK_URL }}" }
       - run: ./book read --no-serve --language zh
       - run: ./book pdf
       - run: ./book epub

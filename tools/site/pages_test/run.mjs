@@ -317,6 +317,8 @@ later("search follows typing and updates the address", async () => {
 
 later("a search result leads to its passage, marked and unfolded", async () => {
   const { page, close } = await open("search.html?q=voter+grant+repeated+request+already+voted");
+  // A late script postpones the browser's own jump to the section's heading.
+  await page.route(/\/book\.js/, (route) => setTimeout(() => route.continue(), 2000));
   await page.locator("#search-results li > a[href$='#self-check']").first().click();
   await page.waitForFunction(() => {
     const box = document.querySelector("details[open].search-passage")?.getBoundingClientRect();

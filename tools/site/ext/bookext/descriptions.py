@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import re
+import shutil
 from html import escape, unescape
+from pathlib import Path
 from typing import Any
 
 from sphinx.application import Sphinx
@@ -13,6 +15,9 @@ from weave.pages.words import N_, _
 MAX_LENGTH = 300  # characters
 MIN_LENGTH = 40  # bytes of UTF-8; a shorter paragraph, such as a label, does not describe a page
 DEFAULT = N_("A book that rebuilds etcd's Raft library and server in C++, step by step.")
+TITLE = N_("Raft, Step by Step: etcd's consensus engine, rebuilt and explained in C++")
+SCREENSHOT = Path(__file__).parents[2] / "readme-screenshot.png"
+IMAGE = "_static/preview.png"  # the screenshot's address in the English site
 META = re.compile(r'<meta (?=[^>]*name="description")[^>]*?content="([^"]*)"[^>]*>\n?')
 PROMISE = re.compile(r'<p class="chapter-promise[^>]*>(.*?)</p>', re.DOTALL)
 PARAGRAPH = re.compile(r'<p(?: class="(?:older|untranslated)"[^>]*)?>(.*?)</p>', re.DOTALL)
@@ -31,23 +36,28 @@ def _shortened(text: str) -> str:
 
 
 def description(body: str, metatags: str = "") -> str:
-    """Returns the page's `meta` description, else its `:promise:`, else its first paragraph."""
+    """Returns the page's `meta` description, else its `:promise:`, else its first paragraph that
+    does not merely lead into a listing or a picture."""
     if stated := META.search(metatags) or PROMISE.search(body):
         return _shortened(_plain(stated[1]))
     paragraphs = (_plain(found[1]) for found in PARAGRAPH.finditer(body))
     long_enough = (text for text in paragraphs if len(text.encode()) >= MIN_LENGTH)
-    return _shortened(next(long_enough, _(DEFAULT)))
+    complete = (text for text in long_enough if not text.endswith((":", "：")))
+    return _shortened(next(complete, _(DEFAULT)))
 
 
-def tags(title: str, text: str, site: str) -> str:
-    values = (
+def tags(title: str, text: str, site: str, url: str = "") -> str:
+    """A preview image needs an absolute address, so it is omitted without the site's `url`."""
+    values = [
         ("name", "description", text),
         ("property", "og:type", "website"),
         ("property", "og:site_name", site),
         ("property", "og:title", title),
         ("property", "og:description", text),
-        ("name", "twitter:card", "summary"),
-    )
+        ("name", "twitter:card", "summary_large_image" if url else "summary"),
+    ]
+    if url:
+        values.append(("property", "og:image", f"{url.rstrip('/')}/{IMAGE}"))
     return "".join(
         f'<meta {key}="{name}" content="{escape(value)}">\n' for key, name, value in values
     )
@@ -58,12 +68,21 @@ def _add_tags(
 ) -> None:
     metatags, site = context.get("metatags", ""), app.config.html_title
     if pagename == app.config.root_doc:  # its first paragraph is the caption of a picture
-        title, text = site, description("", metatags)
+        title = context["front_title"] = site if "bookext.course" in app.extensions else _(TITLE)
+        text = description("", metatags)
     else:
         title = _plain(context.get("title", ""))
         text = description(context.get("body", ""), metatags)
-    context["metatags"] = META.sub("", metatags) + tags(title or site, text, site)
+    added = tags(title or site, text, site, app.config.book_url)
+    context["metatags"] = META.sub("", metatags) + added
+
+
+def _copy_image(app: Sphinx, exception: Exception | None) -> None:
+    if app.config.book_url and app.builder.format == "html" and exception is None:
+        shutil.copyfile(SCREENSHOT, Path(app.outdir, IMAGE))
 
 
 def setup(app: Sphinx) -> None:
+    app.add_config_value("book_url", "", "html")
+    app.connect("build-finished", _copy_image)
     app.connect("html-page-context", _add_tags)

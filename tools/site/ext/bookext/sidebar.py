@@ -6,7 +6,11 @@ two pages in one folder differ only in which entries are marked as current.
 
 import re
 from functools import lru_cache
-from posixpath import dirname, join
+from posixpath import dirname, join, normpath
+
+from bs4 import BeautifulSoup  # a dependency of Furo
+
+from weave.files import GENERATED
 
 NO_PAGE = "no-such-page"  # the tree for this name has no entry that is marked as current
 BRANCH = re.compile(r"<(/?)(ul|li)\b([^>]*)>")
@@ -43,12 +47,26 @@ def _current(found, last):
     return f'<{found[2]} class="{" ".join(filter(None, classes))}">'
 
 
+def without_api_pages(tree: str, folder: str) -> str:
+    """Removes the hundreds of API pages from the tree of `folder`, unless it is their own."""
+    if folder == GENERATED:
+        return tree
+    soup = BeautifulSoup(tree, "html.parser")
+    for link in soup.select("li > a"):
+        if normpath(join(folder, str(link["href"]))).startswith(f"{GENERATED}/") and link.parent:
+            link.parent.extract()
+    for empty in soup.select("ul:not(:has(li))"):
+        empty.extract()
+    return str(soup)
+
+
 def setup(app):
     @lru_cache
     def folder_tree(folder):
-        return app.builder._get_local_toctree(
+        tree = app.builder._get_local_toctree(
             join(folder, NO_PAGE), collapse=False, titles_only=True, maxdepth=-1, includehidden=True
         )
+        return without_api_pages(tree, folder)
 
     def resolved(app, doctree, docname):
         folder_tree(dirname(docname))  # fills the cache before Sphinx forks its writers

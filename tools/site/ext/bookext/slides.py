@@ -193,7 +193,7 @@ def write(app, pagename, templatename, context, doctree, localize=lambda html, n
     file.parent.mkdir(exist_ok=True)
     title = _("{title}: slides", title=doctree.next_node(nodes.title).astext())
     summary = descriptions.description(context["body"])
-    metatags = descriptions.tags(title, summary, app.config.html_title)
+    metatags = descriptions.tags(title, summary, app.config.html_title, app.config.book_url)
     html = page(title, body, metatags, app.config.language, source.sheets)
     file.write_text(localize(html, name), encoding="utf-8")
 

@@ -76,6 +76,9 @@ class Translate(SphinxTransform):
         for tree in self.document.findall(addnodes.toctree):
             if tree.get("caption"):
                 tree["caption"] = current.text(tree["caption"], "in the navigation")
+        for meta in self.document.findall(nodes.meta):
+            if meta.get("name") == "description":
+                meta["content"] = current.text(meta["content"], "the page's description")
         found = list(texts(self.document))
         wanted = [entry for _node, entry in found] + current.requested
         merged = catalogues.merge(current.known, wanted)

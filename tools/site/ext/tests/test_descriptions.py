@@ -23,3 +23,15 @@ def test_tags_escape_their_values() -> None:
     tags = descriptions.tags("A <b>", 'Say "hi"', "Book")
     assert '<meta property="og:title" content="A &lt;b&gt;">' in tags
     assert tags.count('content="Say &quot;hi&quot;"') == 2 and "twitter:card" in tags
+
+
+def test_a_lead_in_does_not_describe_a_page() -> None:
+    lead_in = "<p>Your cluster has a leader, but the leader keeps the data to itself:</p>"
+    assert descriptions.description(lead_in + FIRST).startswith("The first paragraph")
+
+
+def test_a_published_site_has_a_preview_image() -> None:
+    assert "og:image" not in descriptions.tags("A", "B", "Book")
+    for url in ("https://example.org/raft", "https://example.org/raft/"):
+        tags = descriptions.tags("A", "B", "Book", url)
+        assert '"og:image" content="https://example.org/raft/_static/preview.png"' in tags

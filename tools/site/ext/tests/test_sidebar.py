@@ -1,6 +1,6 @@
 """Tests that the sidebar marks the current page and its ancestors."""
 
-from bookext.sidebar import marked
+from bookext.sidebar import marked, without_api_pages
 
 BOX = '<input class="toctree-checkbox" id="toctree-checkbox-1" type="checkbox"/>'
 LINK = '<a class="reference internal" href="{}">{}</a>'
@@ -29,3 +29,11 @@ def test_a_page_with_children_is_expanded():
 
 def test_a_page_that_is_not_in_the_tree_changes_nothing():
     assert marked(TREE, "three.html") == TREE
+
+
+def test_only_api_pages_list_the_api_pages():
+    tree = TREE.replace("two/a.html", "../docs/reference/api/module-raft.html")
+    pruned = without_api_pages(tree, "chapters")
+    assert "module-raft" not in pruned and pruned.count("<ul>") == 1
+    assert "current-page" in marked(pruned, "two.html")
+    assert without_api_pages(TREE, "docs/reference/api") == TREE

@@ -36,8 +36,16 @@
   if (performance.getEntriesByType("navigation")[0]?.type !== "navigate") return;
   // Fonts and players move the passage while they load, so follow it until the reader takes over.
   const follower = new ResizeObserver(() => passage.scrollIntoView());
-  follower.observe(document.querySelector("article"));
+  let isFollowing = true;
+  const stop = () => {
+    isFollowing = false;
+    follower.disconnect();
+  };
+  // The browser jumps to the fragment after DOMContentLoaded, which would undo an earlier scroll.
+  addEventListener("DOMContentLoaded", () =>
+    setTimeout(() => isFollowing && follower.observe(document.querySelector("article"))),
+  );
   for (const event of ["wheel", "pointerdown", "keydown"])
-    addEventListener(event, () => follower.disconnect(), { once: true, capture: true });
-  addEventListener("load", () => setTimeout(() => follower.disconnect(), SETTLING_MS));
+    addEventListener(event, stop, { once: true, capture: true });
+  addEventListener("load", () => setTimeout(stop, SETTLING_MS));
 })();
