@@ -19,6 +19,8 @@ from weave.story import Stage
 SEEDS = "100"
 # These need libraries that not every machine has, and a mark must not depend on the machine.
 OPTIONAL = ("/oracle/", "/on_lmdb_test")
+# The tests of the printers check the test setup, and not the student's work.
+UNGRADED = (*OPTIONAL, "/printers_test")
 
 
 @dataclass(frozen=True)
@@ -37,7 +39,7 @@ class Milestone:
         test_files = {
             path: text
             for path, text in workspace.tree(self.stage.name).items()
-            if path.endswith(TEST) and not any(part in path for part in OPTIONAL)
+            if path.endswith(TEST) and not any(part in path for part in UNGRADED)
         }
         helpers = {path for path, text in test_files.items() if not testcases.read(path, text)}
         chosen = {path for path, text in test_files.items() if text != before.get(path)} - helpers

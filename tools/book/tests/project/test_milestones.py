@@ -40,6 +40,7 @@ def test_only_the_tests_of_the_chosen_stages_count():
     assert commit in milestone_of("COMMIT").tests() and vote not in milestone_of("COMMIT").tests()
     assert {vote, commit} <= set(milestone_of("COMMIT", "ELECTION").tests())
     assert not [path for path in milestone_of("MESSAGES").tests() if "/oracle/" in path]
+    assert "code/base/printers_test.cpp" not in milestone_of("LOG").tests()
 
 
 def test_tests_earn_partial_credit_and_each_fault_kind_all_or_nothing():
