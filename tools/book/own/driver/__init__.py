@@ -6,11 +6,11 @@ from pathlib import Path
 
 from weave import story
 from weave.story import Chapter, Stage
-from weave.trees.emit import SOURCES
 
 TARGET = "own_member"
 FOLDER = f"code/raft/{TARGET}"  # in the copy of a tree
-MAIN = Path(__file__).with_name(f"{TARGET}_main.cpp")
+MAIN = Path(__file__).with_name("own_member_main.cpp")
+HEADERS = ("core.hpp", "disk.hpp", "events.hpp", "http.hpp", "network.hpp", "store.hpp")
 FIRST_STAGE, RAFTKV_STAGE = "ELECTION", "THREE_PROCESSES"
 
 
@@ -24,8 +24,8 @@ def files(stage: Stage) -> dict[str, str]:
     """Returns the files to add to the copy of a tree. CMake finds the program by its file name."""
     return {
         f"{FOLDER}/{file.name}": file.read_text(encoding="utf-8")
-        for file in MAIN.parent.iterdir()
-        if file.suffix in SOURCES and stage in stages()
+        for file in (MAIN, *map(MAIN.with_name, HEADERS))
+        if stage in stages()
     }
 
 
