@@ -15,7 +15,7 @@
 #include <type_traits>
 #include <utility>
 
-namespace base::printers {
+namespace base::printing {
 
 template <class T>
 concept ScopedEnum = std::is_enum_v<T> && !std::is_convertible_v<T, int>;
@@ -66,13 +66,13 @@ template <class T>
 concept Described = std::same_as<T, std::remove_cvref_t<T>> &&
                     (ScopedEnum<T> || Fallible<T> || std::same_as<T, std::error_code>);
 
-}  // namespace base::printers
+}  // namespace base::printing
 
 // The documented PrintTo would need an overload in each type's namespace, including std.
-template <base::printers::Described T>
+template <base::printing::Described T>
 class testing::internal::UniversalPrinter<T> {
  public:
   static void Print(const T& value, std::ostream* out) {
-    *out << base::printers::describe(value);
+    *out << base::printing::describe(value);
   }
 };

@@ -49,14 +49,14 @@ concept Struct = std::is_class_v<T> && !std::is_const_v<T> && std::is_aggregate_
                  !requires(T value) { value.begin(); };
 
 inline testing::AssertionResult withError(bool truth, std::error_code error) {
-  return testing::AssertionResult(truth) << base::printers::describe(error);
+  return testing::AssertionResult(truth) << base::printing::describe(error);
 }
 
 template <class T>
 testing::AssertionResult truthOf(const T& value) {
   if constexpr (std::is_same_v<T, std::error_code>) {
     if (value) return withError(true, value);
-  } else if constexpr (base::printers::Fallible<T>) {
+  } else if constexpr (base::printing::Fallible<T>) {
     if (!value) return withError(false, value.error());
   }
   return testing::AssertionResult(value);
@@ -77,7 +77,7 @@ inline void reportMissingValue(std::error_code error) {
   if (lastFile == nullptr) beginCheck(test->file(), test->line());
   ADD_FAILURE_AT(lastFile, lastLine)
       << "a call at or after this line must succeed, but it returned "
-      << base::printers::describe(error);
+      << base::printing::describe(error);
 }
 
 /// A test that crashes writes no report, so the page reads its failures from the output.
