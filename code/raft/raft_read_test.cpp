@@ -83,6 +83,19 @@ TEST(Read, ReturnsTheCommitIndexOnEveryNode) {
   }
 }
 
+TEST(Read, ReturnsTheIndexThatWasRecordedWithTheRequest) {
+  Cluster cluster(3);
+  cluster.campaign(1);
+  cluster.drops = [](const Message& m) { return m.type == MsgHeartbeatResp; };
+  ask(cluster, 1, "x");
+  ASSERT_FALSE(cluster.propose(1, "later"));
+  ASSERT_EQ(committed(cluster, 1), 2u) << "a pending read must not delay a write";
+  cluster.drops = nullptr;
+  cluster.beat(1);
+  EXPECT_EQ(answers(cluster, 1), "x@1")
+      << "a read must wait only for the entries that were committed when it arrived";
+}
+
 // With one voter no heartbeat is needed, and the learner still gets a response.
 TEST(Read, LearnerCanReadButDoesNotConfirmReads) {
   Machine leader({.id = 1}, diskOf({1}, {2}));

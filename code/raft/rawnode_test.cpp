@@ -62,6 +62,17 @@ TEST(RawNode, TellsAProposalInTwoReadies) {
   EXPECT_FALSE(app.node->hasReady());
 }
 
+TEST(RawNode, AdvanceStepsEachSavedMessageOnce) {
+  std::string logged;
+  Application app({.id = 1, .logger = [&](Level, const std::string& line) {
+                     logged += line + "\n";
+                   }});
+  ASSERT_FALSE(app.node->campaign());
+  for (int ready = 0; ready < 3; ++ready) app.turn();
+  EXPECT_EQ(logged.find("missing from unstable log"), std::string::npos)
+      << "advance must not step the messages of an earlier Ready again";
+}
+
 // etcd#14370: a client was told "done", and the entry was on no disk.
 // INV-READY-2
 TEST(RawNode, ASingleNodeCommitsNothingThatIsNotWritten) {
