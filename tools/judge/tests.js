@@ -124,22 +124,27 @@ const MISSING_NEWLINE = /(?<=.)(?=\[ +(?:OK|FAILED) +\] |order: \{)/g;
 // GoogleTest's own part of a failure, for a test that crashed and so wrote no report.
 const FAILURE = /^.+:\d+: Failure\n(?:(?:Expected|Value of:|Failed$| {2}).*\n)*/gm;
 const SKIP = /^.+:\d+: Skipped\n.*\n/gm;
+// The note, in any language, that replaces a part of a long output.
+const GAP = /\n….*\d.*\n?/;
 
 /**
  * Returns the lines of a test's output that the reader's code printed. Nothing in the output marks
  * the end of a failure, so the texts of the report's `failures` are removed.
  */
 export function printed(said, failures = []) {
+  const texts = failures.map((failure) => `${failure.replace("\n", ": Failure\n")}\n`);
+  const isOfFailure = (part) => texts.some((text) => text.includes(part));
+  const isCutFailure = (piece) => GAP.test(piece) && piece.split(GAP).every(isOfFailure);
   const kept = [];
   let from = 0;
-  for (const failure of failures) {
-    const text = `${failure.replace("\n", ": Failure\n")}\n`;
+  for (const text of texts) {
     const at = said.indexOf(text, from);
     if (at < 0) continue;
     kept.push(said.slice(from, at));
     from = at + text.length;
   }
-  const rest = [...kept, said.slice(from)].join("\n").replace(MISSING_NEWLINE, "\n");
+  const pieces = [...kept, said.slice(from)].filter((piece) => !isCutFailure(piece));
+  const rest = pieces.join("\n").replace(MISSING_NEWLINE, "\n");
   const lines = rest.replace(FAILURE, "").replace(SKIP, "").split("\n");
   return lines.filter((line) => !OURS.test(line));
 }

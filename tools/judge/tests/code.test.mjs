@@ -119,6 +119,16 @@ test("a program's output is reported without GoogleTest's lines and failures", (
   assert.deepEqual(printed(output), ["look here", "and here"]);
 });
 
+test("failures that exceed the limit on output do not count as printed by the answer", () => {
+  const failures = [1, 2, 3, 4].map((row) => `test.cpp:3\nExpected: one\nrow ${row} is wrong`);
+  const [a, b, c, d] = failures.map((one) => `${one.replace("\n", ": Failure\n")}\n`);
+  const gap = "\n… 70 more bytes of output are left out";
+  assert.deepEqual(printed(`${a}${gap}`, failures), []);
+  const cut = `${a}${b.slice(0, -4)}${gap}\n${c.slice(-9)}${d}`;
+  assert.deepEqual(printed(`mine\n${cut}`, failures), ["mine"]);
+  assert.deepEqual(printed(`${a}mine${gap}`, failures), ["mine", gap.trim()]);
+});
+
 test("what an answer prints after a failed expectation is shown", async () => {
   const failure = "test.cpp:3\nValue of: f()\n  Actual: false\nExpected: true\nwhy";
   const text = failure.replace("\n", ": Failure\n");
