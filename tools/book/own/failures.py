@@ -100,7 +100,7 @@ def by_goal(
         lines += [f"✗ {test}" for test in others[: len(others) if whole else MAX_NAMES]]
         if not whole and others[MAX_NAMES:]:
             lines.append(f"    … and {len(others) - MAX_NAMES} more")
-        reading = [] if pointer and shown else to_read(stage, group[0])
+        reading = [] if pointer else to_read(stage, group[0])
         lines += [*(reading if shown else reading[:2]), ""]
     return lines
 

@@ -19,7 +19,7 @@ MAX_GUESSES = 3  # functions that are named if no experiment found the faulty on
 def lines(own: Folder, search: Search, failure: Failure) -> list[str]:
     found = search.suspects(failure.test)
     if not found:
-        return failures.to_read(own.stage, failure)
+        return [f"    To find the cause: ./book own check --filter {failure.test}"]
     if not found.executed:
         return [
             "    This test runs no function body that you wrote.",
@@ -58,8 +58,8 @@ def _calls(own: Folder, probe: Probe, executed: list[Probe]) -> list[str]:
         return [f"  The mistake may be in your helper {_names(added)}."]
     wanted = notes.helpers_of(own.stage, probe.path, probe.book) if probe.book else []
     called = notes.helpers_of(own.stage, probe.path, probe.yours)
-    missing = ", ".join(name for name in wanted if name not in called)
-    return [f"  The book's version calls {missing}, and yours does not."] if missing else []
+    missing = " and ".join(name for name in wanted if name not in called)
+    return [f"  Unlike your version, the book's calls {missing}."] if missing else []
 
 
 def _is_earlier(own: Folder, probe: Probe) -> bool:

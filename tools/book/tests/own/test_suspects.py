@@ -1,13 +1,14 @@
 """Tests that a failure is traced to the reader's function, in a small program that is compiled."""
 
 import shutil
+from functools import partial
 from pathlib import Path
 
 import pytest
 
 from book.common import process
 from book.cpp import cmake
-from book.own import pointers, run_tests, stubbing
+from book.own import failures, pointers, run_tests, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.suspects import Search
@@ -92,7 +93,7 @@ def test_a_missing_call_is_named_but_no_other_function_of_the_book(
 ) -> None:
     output = report(mirror, BOOK.replace("    reset();\n", ""))
     assert output.startswith(FOUND.format("Raft::becomeFollower"))
-    assert "calls reset, and yours does not" in output
+    assert "Unlike your version, the book's calls reset." in output
     assert "send" not in output and "startTransfer" not in output
 
 
@@ -127,3 +128,18 @@ def test_a_compiler_error_shows_only_the_readers_code(mirror: run_tests.Mirror) 
     output = report(mirror, BOOK.replace("{\n    sent = 9;", "{ typo();\n    slip();"))
     assert f"{PATH}:19:" in output and f"{PATH}:20:5:" in output
     assert "sent = 9" not in output and "yoursIsReplaced" not in output
+
+
+def test_failures_that_were_not_examined_point_to_no_section(tmp_path: Path) -> None:
+    own = Folder(tmp_path, story.load().stage("REPLICATION"))
+    tests = [
+        "Append.TakesWhatFitsAndRefusesWhatDoesNot",
+        "Append.HintsNeverSkipTheLastMatchingEntry",
+        "PaperS53.AFollowerChecksTheEntryBefore",
+        "LogMatching.HoldsInEveryStorm",
+    ]
+    pointer = partial(pointers.lines, own, Search([], {}))
+    failed = [Failure(test, ("wrong",)) for test in tests]
+    output = "\n".join(failures.by_goal(own.stage, failed, False, pointer))
+    assert f"./book own check --filter {tests[0]}" in output and tests[-1] in output
+    assert "chapter" not in output
