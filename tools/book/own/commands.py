@@ -68,6 +68,11 @@ def update(own: Folder) -> None:
 
 def _report(own: Folder, changes: steps.Changes) -> None:
     terminal.line(f"{changes.files} files were added or changed; your code was preserved.")
+    if changes.edited:
+        terminal.line("The book's changes were merged into these functions of yours. Check that")
+        terminal.line("the new lines fit your code, because they use the book's variable names:")
+    for path, name in changes.edited:
+        terminal.line(f"  {name} in {shown(own.path / path)}")
     for path in changes.retired:
         terminal.line(
             f"The book has removed or moved code that you changed; your version is saved in {path}."

@@ -29,6 +29,7 @@ class Merged:
     text: str
     conflicts: list[str] = field(default_factory=list)  # function names, or "" for the frame
     dropped: list[str] = field(default_factory=list)  # written by the reader, removed by the book
+    edited: list[str] = field(default_factory=list)  # written by the reader, changed by the merge
 
 
 def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> Merged:
@@ -59,6 +60,8 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
         merged = merge_body(old.get(name), written[name], new[name], book)
         if CONFLICT in merged:
             done.conflicts.append(name)
+        elif merged != written[name].body and is_written(written[name].body, old.get(name)):
+            done.edited.append(name)
         return merged
 
     done.text = _filled(frame, body)

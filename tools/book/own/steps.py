@@ -39,6 +39,8 @@ class Changes:
     # Backup copies of files from which the update removed the reader's code.
     retired: list[str] = field(default_factory=list)
     restored: list[str] = field(default_factory=list)  # files that the reader had deleted
+    # The path and name of each function of the reader that received the book's changes.
+    edited: list[tuple[str, str]] = field(default_factory=list)
 
 
 def handed_out(
@@ -109,6 +111,7 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
         if path in remaining:
             done = _merged(folder, stage, path, book.get(path, ""), remaining[path], after)
             written[path] = done.text
+            changes.edited += [(path, name) for name in done.edited]
             retired |= {path} if done.dropped else set()
         # A file that the reader deleted is restored only if the book has changed it.
         elif book.get(path) != current[path]:

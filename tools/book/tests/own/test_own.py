@@ -67,6 +67,17 @@ def test_next_keeps_the_readers_code_and_adds_stubs(own):
     assert "csp::select" in {name for _, _, name in own.stubs()}
 
 
+def test_next_names_only_the_readers_functions_that_it_has_changed(tmp_path, capsys):
+    commands.start(tmp_path / "tree", "REPLICATION")
+    own = folder.read(tmp_path / "tree")
+    fill(own)
+    path = "code/raft/raft_replicate.cpp"
+    own.write(path, re.sub(r"(Raft::appendEntry\([^{]*\{)", r"\1\n  mine();", own.text(path)))
+    capsys.readouterr()
+    commands.advance(own, force=True)
+    assert re.findall(r"^  (\S+) in ", capsys.readouterr().out, re.M) == ["raft::Raft::appendEntry"]
+
+
 def test_a_conflict_is_marked_reported_and_blocks_other_commands(own, capsys):
     edit(own, QUEUE, POP, "Waiter* const mine = front_;\n    return mine;")
     commands.advance(own, force=True)
