@@ -13,5 +13,6 @@ CLIENT_PORT = typer.Option(
     "--client-port",
     min=1,
     max=2700,
-    help="Client port of the first member. etcd also uses 2379 by default.",
+    help="Client port of the first member. etcd also uses 2379 by default. Each further member "
+    "adds 5000, and the limit keeps all ports below Linux's ephemeral range.",
 )

@@ -53,7 +53,7 @@ const mayCampaign = (member) => Boolean(member.status) && !leads(member);
 function sentence(members) {
   const up = members.filter(({ isUp }) => isUp).length;
   if (up <= members.length / 2)
-    return `${up} of ${members.length} are up. That is no majority: nothing can be written.`;
+    return `Running members: ${up} of ${members.length}. Without a majority, nothing can be written.`;
   // The leader of an earlier term may not have learned of its successor yet, which is harmless.
   const leaders = members.filter(leads);
   const term = Math.max(...leaders.map(({ status }) => status.term));

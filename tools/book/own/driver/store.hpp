@@ -43,11 +43,10 @@ class Store {
       if (!noCommit_.empty()) {
         request.respond(501, noCommit_ + "\n");
       } else if (Clock::now() > request.deadline) {
-        request.respond(
-            504, base::text("Not committed within ", kRequestTimeout.count(),
-                            " seconds. This member's copy of the store ",
-                            values_.contains(request.path) ? "has the key.\n"
-                                                           : "has no such key.\n"));
+        request.respond(504, base::text("This member did not apply the request within ",
+                                        kRequestTimeout.count(),
+                                        " seconds. Puts and reads need a majority, and "
+                                        "a put may still take effect later.\n"));
       } else {
         waiting_.emplace(id, waiting);
       }
