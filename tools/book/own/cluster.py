@@ -44,9 +44,7 @@ def run(own: Folder, port: int | None, first_client_port: int) -> None:
         with suppress(KeyboardInterrupt), started(watch, program, client_ports, data):
             threading.Thread(target=server.serve_forever, daemon=True).start()
             terminal.line("\n".join(["", *watch.about]))
-            show.print_instructions(
-                watch.members, server.server_port, show.with_curl(watch.members)
-            )
+            show.print_curl_instructions(watch.members, server.server_port)
             terminal.line(f"  Their logs are in {shown(data)}.\n")
             _narrate(watch)
     terminal.line("\nAll members have stopped. The next run starts with an empty store.")

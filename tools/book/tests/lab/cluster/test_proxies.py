@@ -69,7 +69,7 @@ cli.main()
 @pytest.mark.skipif(not shutil.which("curl"), reason="curl is not installed")
 def test_the_printed_curl_command_connects_directly(port: int, tmp_path: Path) -> None:
     cluster = members.of(Path("program"), [members.Address(port)], tmp_path)
-    command = show.with_curl(cluster)[-1] + " --silent"
+    command = show._with_curl(cluster)[-1] + " --silent"
     assert process.run(["sh", "-c", command], timeout=60).output == "direct"
 
 

@@ -108,5 +108,5 @@ def test_the_printed_commands_begin_by_installing_a_missing_client(
 ) -> None:
     cluster = members.of(Path("program"), [members.Address(members.PORT)], tmp_path)
     monkeypatch.setattr(shutil, "which", lambda _: None)
-    assert show.with_curl(cluster)[0] == "sudo apt-get install curl"
+    assert show._with_curl(cluster)[0] == "sudo apt-get install curl"
     assert show._with_etcdctl(cluster)[0] == "sudo apt-get install etcd-client"
