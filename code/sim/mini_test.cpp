@@ -44,7 +44,7 @@ TEST(Determinism, ImpossibleEventsDoNotChangeARunOfTheFullSimulator) {
     const std::vector<Op> ops = play(seed, 400).ops;
     std::vector<Op> padded;
     for (const Op& op : ops) padded.insert(padded.end(), {{What::Deliver, 1, 99999}, op});
-    EXPECT_TRUE(transcript(shapeOf(seed), padded) == transcript(shapeOf(seed), ops))
+    ASSERT_TRUE(transcript(shapeOf(seed), padded) == transcript(shapeOf(seed), ops))
         << "an impossible event must not change the rest of the run: seed " << seed;
   }
 }
