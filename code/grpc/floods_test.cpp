@@ -40,7 +40,7 @@ TEST(Floods, CallsOfAClientThatNeverReadsWait) {
   const Served served;
   const ByHand client(served);
   client.send(manyCalls(1000, "/large"));
-  EXPECT_TRUE(eventually([&] { return served.large == 4; }));
+  EXPECT_TRUE(eventually([&] { return served.large >= 4; }));
   expectToBeServed(served);
   EXPECT_EQ(served.large, 4)
       << "the server must not start more calls for a client that reads no responses";
