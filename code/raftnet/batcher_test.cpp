@@ -37,7 +37,7 @@ TEST_F(OneWorker, StopsABatchAtItsSizeLimit) {
   while (served_.waitingSenders() == 0) csp::yield();
   add({"aa", "bbbb", "c", "d"});
   EXPECT_EQ(served_.recv(), Texts{"first"});
-  EXPECT_EQ(served_.recv(), (Texts{"aa", "bbbb"}))
+  ASSERT_EQ(served_.recv(), (Texts{"aa", "bbbb"}))
       << "a batch must end when it reaches its size limit";
   EXPECT_EQ(served_.recv(), (Texts{"c", "d"}));
 }
