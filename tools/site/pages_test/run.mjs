@@ -138,9 +138,6 @@ const links = await front.evaluate(() =>
 await closeFront();
 const paths = [...new Set(links.map((link) => link.slice(root.length).replace(/#.*/, "")))];
 const chapters = paths.filter((path) => path.startsWith("chapters/"));
-const api =
-  paths.find((path) => path === "docs/reference/api/csp-channel.html") ??
-  paths.find((path) => path.includes("reference/api/"));
 const source = await (async () => {
   const { page, close } = await open(chapters[0] ?? "index.html");
   const found = await page.evaluate(() =>
@@ -155,7 +152,7 @@ const pages = {
   front: "index.html",
   ...Object.fromEntries(chapters.map((path) => [path.replace(/^chapters\/|\.html$/g, ""), path])),
   "reference index": "docs/reference/index.html",
-  api,
+  api: "docs/reference/api/csp-channel.html",
   "source of a stage": source,
   glossary: "docs/glossary.html",
   playground: "docs/playground.html",
