@@ -149,9 +149,10 @@ TEST_F(ServerThreads, ElectionTimerPausesDuringALongDiskStep) {
 }
 
 // The disk is busy at almost every tick, but with another step each time. CheckQuorum
-// needs at most 20 ticks, so the limit on the writes leaves a wide margin.
+// needs at most 20 ticks, and so at most 20 steps. Each sector written is one change, so
+// the test proposes only once per change, which keeps every step at two or three changes.
 TEST_F(ServerThreads, PartitionedLeaderStepsDownUnderConstantWrites) {
-  constexpr int kMaxDiskChanges = 200;
+  constexpr int kMaxDiskChanges = 100;
   options_.electionTimeout = 100ms;
   prepare({1, 2});
   csp::Atomic<int> changes = 0;
@@ -168,8 +169,12 @@ TEST_F(ServerThreads, PartitionedLeaderStepsDownUnderConstantWrites) {
     return leads();
   }));
   changes = 0;
+  int proposals = 0;
   while (leads() && changes < kMaxDiskChanges) {
-    std::ignore = server_->propose(csp::withTimeout({}, 10ms).context, "tea");
+    if (proposals <= changes) {
+      const Error error = server_->propose(csp::withTimeout({}, 10ms).context, "tea");
+      if (!error) ++proposals;
+    }
     std::ignore = csp::after(1ms).recv();
   }
   EXPECT_FALSE(leads());
