@@ -123,10 +123,10 @@ def test_commands_run_again_only_if_their_inputs_changed(clone):
     file.write_text(original + "\n// another test\n")
     after = run_script(clone, PRINT_OUTPUT_DIGESTS)
     file.write_text(original)
-    assert {slug for slug in before if after[slug] != before[slug]} == {
-        *("channels", "talking-to-a-cluster"),  # they run commands in the repository
-        "whichever-comes-first",
-    }
+    pages = (clone / "chapters").glob("*.rst")
+    run_in_repository = {page.stem for page in pages if ":in: repo" in page.read_text()}
+    changed = {slug for slug in before if after[slug] != before[slug]}
+    assert changed == {"whichever-comes-first", *run_in_repository}
 
 
 DPKG_OUTPUT = """g++|4:12.2||cpp (>= 4), g++-12 (>= 12.2.0-1~)
