@@ -66,6 +66,12 @@ CHINESE = {
 }
 
 
+@pytest.fixture(autouse=True)
+def without_etcd_source(monkeypatch):
+    """The small book has no notes on etcd, even if the user's environment asks for the source."""
+    monkeypatch.setenv("BOOK_ETCD_SOURCE", "off")
+
+
 @pytest.fixture(scope="module")
 def book(tmp_path_factory):
     """Returns the fully translated edition of a book whose English site is already built."""
