@@ -11,6 +11,7 @@ import { hasProduct } from "./manifest.mjs";
 const SCENE = "chapters/elections.html";
 const COMPOSE = ["chapters/talking-to-a-cluster.html", "#exercise-the-shorter-log-leads"];
 const FILL = ["chapters/majorities.html", "#exercise-the-middle-of-the-row"];
+const BUG_TEST = "Election.AVoteSurvivesACrash";
 const PATIENCE = 150; // seconds; on a busy machine everything takes its time
 
 const root = process.argv[2].replace(/\/?$/, "/");
@@ -32,6 +33,11 @@ async function check(name, body) {
 
 const exists = (selector) => Boolean(document.querySelector(selector));
 const press = (selector) => document.querySelector(selector).click();
+const tryBug = (test) =>
+  [...document.querySelectorAll(".b-break")]
+    .find((box) => box.textContent.includes(test))
+    .querySelector(".listing-open")
+    .click();
 const outcome = (exercise) => {
   const words = document.querySelector(`${exercise} .ex-outcome`)?.textContent ?? "";
   return /…$|^$|^Ready/.test(words) ? "" : words;
@@ -120,10 +126,10 @@ await check("firefox: a deliberate bug fails its test", async () => {
   await firefox.goTo(root + SCENE);
   if (!(await hasProduct(root, "listings/elections"))) return "the chapter's pack is not built";
   await firefox.until(exists, PATIENCE, ".b-break .listing-open");
-  await firefox.run(press, ".b-break .listing-open");
+  await firefox.run(tryBug, BUG_TEST);
   const words = await firefox.until(outcome, 4 * PATIENCE, "raft-listings");
   const told = await firefox.run(lines, "raft-listings");
-  return told.startsWith("✗ Election.AVoteSurvivesACrash") ? "" : `it says ${words} ${told}`;
+  return told.startsWith(`✗ ${BUG_TEST}`) ? "" : `it says ${words} ${told}`;
 });
 
 const it = reader(firefox, root);
