@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 
 from book.checks import pages, player
-from book.checks.outcome import Check, Context, Outcome, broken, combined, counted
+from book.checks.outcome import Check, Context, Depth, Outcome, broken, combined, counted
 from book.checks.places import BOOK, PACKAGES, PLAYER
 from book.common import process
 from book.common.paths import PAGE_COMPILER, ROOT
@@ -31,6 +31,7 @@ def checks() -> list[Check]:
                 *("tools/site/pages_test", "diagrams/traces", "exercises/evening", *PACKAGES),
                 "diagrams/lecture",
             ),
+            depth=Depth.DEEP,
             quick=False,
             tools="tools",
         ),

@@ -167,6 +167,15 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             has_tests=True,
         ),
         _deep(
+            "worksheet",
+            "marks and feedback survive Moodle's export and import; a part of the check grading",
+            python_tests.worksheet,
+            BOOK + ("book",),
+            tools="grading",
+            has_tests=True,
+            depth=Depth.DEEP,
+        ),
+        _deep(
             "project-class",
             "Raft projects in four languages get marks that are right or listed for review",
             python_tests.project_class,
@@ -290,6 +299,7 @@ def _of_the_node(stages: list[str]) -> list[Check]:
             exploration.check,
             TREE + WEAVE + ("tools/book/lab/exploration",),
             tools="stages",
+            depth=Depth.DEEP,
         ),
         _deep(
             "simulation",
@@ -497,6 +507,7 @@ def _beside_etcd() -> list[Check]:
             conformance.check,
             TREE + WEAVE + ("tools/book/lab/conformance", "docs/reference"),
             needs=(LAST_BUILD,),
+            depth=Depth.DEEP,
         ),
         _deep(
             "etcd-files",

@@ -84,6 +84,10 @@ def grading(_: Context) -> Outcome:
     return _pytest("grading", GRADING)
 
 
+def worksheet(_: Context) -> Outcome:
+    return _pytest("worksheet", *sorted(GRADING.glob("test_worksheet*.py")))
+
+
 def project_class(context: Context) -> Outcome:
     """Grades eight generated projects, or all 30 with --only."""
     return _pytest(
