@@ -97,6 +97,7 @@ struct StopsATimer {
 // Like the last handle of a context that has a deadline. Whoever holds the lock of all
 // timers meanwhile waits for himself, and everybody who waits for time waits with him.
 TEST(Timer, WhatAnActionHoldsMayCallOffAnotherTimerWhenItGoes) {
+  StopsATimer::stopped = 0;  // --gtest_repeat runs the test again in the same process
   Timer(Clock::now(), [held = std::make_shared<StopsATimer>()] {});
   EXPECT_TRUE(csp::soon([] { return StopsATimer::stopped == 1; })) << "it has run";
   const Timer never(Clock::now() + hours(1), [held = std::make_shared<StopsATimer>()] {});

@@ -190,8 +190,9 @@ TEST(Seeds, SavedFailureReplaysExactly) {
     InProcessCluster cluster(raftStarter({}, mistake));
     const Plan plan = prepare(cluster, {}).plan;
     Outcome outcome;
-    for (std::uint64_t seed = 1; !outcome.failure; ++seed)
+    for (std::uint64_t seed = 1; seed <= 1000 && !outcome.failure; ++seed)
       outcome = runSeed(cluster, plan, seed);
+    ASSERT_TRUE(outcome.failure) << "no seed finds mistake " << static_cast<int>(mistake);
     std::string error;
     const auto loaded = loadSchedule(saveSchedule(outcome.failure->schedule), error);
     ASSERT_TRUE(loaded == outcome.failure->schedule) << error;
