@@ -22,10 +22,7 @@ jobs:
         with: { go-version: "1.26", cache: false }
       - uses: mamba-org/setup-micromamba@v2 # the check `kubernetes` downloads its programs with it
         with: { init-shell: none }
-      - run: ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }} | tee all.log
-        shell: bash
-      - name: Fail if a check was skipped
-        run: "! grep '^- [^ ]*: skipped' all.log"
+      - run: .ci/forbid-skips ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}
       - if: always()
         uses: actions/upload-artifact@v7
         with:

@@ -28,7 +28,7 @@ jobs:
             ~/.cache/raft-step-by-step/objects
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
-      - run: .ci/run
+      - run: .ci/forbid-skips .ci/run
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
       - run: ./book test --only core --only etcd-names # core now runs etcd's own test scripts
       - run: echo "BOOK_URL=${CUSTOM:-https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}}" >> "$GITHUB_ENV"
@@ -44,19 +44,57 @@ jobs:
       - uses: actions/upload-pages-artifact@v5
         with: { path: build/site }
 
+  long-checks:
+    name: ${{ matrix.name }}
+    runs-on: ubuntu-latest
+    container: { image: "debian:12", options: --privileged --init } # init reaps killed programs
+    timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - name: exercises
+            checks: --only exercises --only breaks --only grading
+          - name: safety
+            checks: >-
+              --only asan --only tsan --only optimised-build --only simulation --only power-cuts
+    steps:
+      - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
+      - uses: actions/checkout@v6
+        with: { fetch-depth: 0 }
+      - run: git config --global --add safe.directory "$PWD"
+      - uses: actions/cache@v5
+        with:
+          path: ~/.cache/ccache
+          key: ${{ matrix.name }}-${{ github.sha }}
+          restore-keys: ${{ matrix.name }}-
+      - run: .ci/forbid-skips ./book test ${{ matrix.checks }}
+      - if: failure()
+        uses: actions/upload-artifact@v7
+        with: { name: "logs-${{ matrix.name }}", path: build/test/*.log, overwrite: true }
+
   publish:
     if: github.ref == 'refs/heads/main'
-    needs: test
+    needs: [test, long-checks]
     runs-on: ubuntu-latest
-    permissions: { pages: write, id-token: write }
+    concurrency: pages # no other run may publish between the two steps
+    permissions: { contents: read, pages: write, id-token: write }
     environment: { name: github-pages, url: "${{ steps.publish.outputs.page_url }}" }
     steps:
+      - id: main
+        name: Find the newest commit, because an older run may finish later or be repeated
+        run: |
+          sha=$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/main" --jq .object.sha)
+          echo "sha=$sha" >> "$GITHUB_OUTPUT"
+          [ "$sha" = "$GITHUB_SHA" ] || echo "::notice::Not published, because main is now at $sha."
+        env: { GH_TOKEN: "${{ github.token }}" }
       - id: publish
+        if: steps.main.outputs.sha == github.sha
         uses: actions/deploy-pages@v5
 
   attach:
     if: github.event_name == 'release'
-    needs: test
+    needs: [test, long-checks]
     runs-on: ubuntu-latest
     permissions: { contents: write }
     env:

@@ -121,7 +121,7 @@ def _of_tools(exercises: tuple[str, ...]) -> list[Check]:
             "command-tests",
             "unit tests of tools/book, which implements ./book",
             python_tests.command_tests,
-            BOOK + ("book", "README.md", "CONTRIBUTING.md", "pyproject.toml"),
+            BOOK + ("book", "README.md", "CONTRIBUTING.md", "pyproject.toml", ".ci", ".github"),
             tools="tool-tests",
             after=(LAST_BUILD,),
             has_tests=True,

@@ -665,7 +665,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
     "tool-tests": TOOLS + CURL + PAPER + DATES,
-    "grading": TOOLS + DATES,
+    "grading": TOOLS + DATES + CROSS,
     "project-grading": TOOLS + DATES + PROJECT_LANGUAGES,
     # Installed in advance, because an upgraded C library would break the builds of other checks.
     "commands": TOOLS + DATES + CROSS + CURL + ETCDCTL + GDB + PAPER + PEER + JAVA + MAVEN,

@@ -62,7 +62,9 @@ def test_what_every_ci_run_proves():
     assert {f"stage-{STORY.last}", "scenes", "exercise-edits", "coverage", "glance"} <= first
     assert len(first & named("exercises")) == 2 and "exercises-channels" in first
     assert {"cluster", "complete-site", *LINTERS} <= second
-    assert {"weave-tests", "site-tests", "command-tests"} <= second
+    assert {"weave-tests", "site-tests", "command-tests", "worksheet"} <= second
+    assert {"exploration", "conformance", "failure-page"} <= second
+    assert named("outputs") - named("breaks") <= first | second
     assert {f"stage-{name}" for name in STORY.names} <= first | second and not first & second
     assert set(deep.left_out) == NAMES - first - second
     for names in (first, first | second):

@@ -1,0 +1,41 @@
+"""What GitHub's workflows require of the checks before the book is published."""
+
+import re
+
+import pytest
+
+from book.checks import display, registry, selection
+from book.checks.outcome import Outcome
+from book.common import process
+from book.common.paths import ROOT
+
+FORBID_SKIPS = ROOT / ".ci" / "forbid-skips"
+
+
+def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
+    checks = registry.checks()
+    workflow = (ROOT / ".github" / "workflows" / "book.yml").read_text(encoding="utf-8")
+    names = set(selection.by_name(checks, re.findall(r"--only (\S+)", workflow)).reasons)
+    assert {"exercises-log", "breaks-log", "grading"} <= names
+    assert {"asan", "tsan", "simulation", "power-cuts"} <= names
+    # The checks of a chapter build their stage themselves.
+    assert all(set(c.needs) <= names for c in checks if c.name in names and not c.chapter)
+
+
+@pytest.mark.parametrize(
+    ("outcomes", "passes"),
+    [
+        ({"grading": Outcome(3)}, True),
+        ({"asan": Outcome(3, skipped_tests=("no IPv6",))}, True),
+        ({"grading": Outcome(3, skipped_tests=("no sandbox",))}, False),
+        ({"conformance": Outcome(skipped="no Go")}, False),
+        (dict.fromkeys(("glance", "failure-page"), Outcome(skipped="no browser")), False),
+    ],
+)
+def test_a_skipped_check_fails_the_job(outcomes: dict[str, Outcome], passes: bool) -> None:
+    summary = "\n".join(display.skip_lines(outcomes))
+    assert process.run([FORBID_SKIPS, "echo", summary]).ok == passes
+
+
+def test_a_failed_command_fails_the_job() -> None:
+    assert not process.run([FORBID_SKIPS, "false"]).ok
