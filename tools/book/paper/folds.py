@@ -33,6 +33,8 @@ def omit_boilerplate(page: Element) -> None:
 
 
 def _is_boilerplate(fold: Element) -> bool:
+    if tree.select(fold, ".x-prose"):
+        return False
     routine = tree.select(fold, *BOILERPLATE)
     content = fold.xpath(".//*[self::p or self::pre or self::table or self::svg]")
     return bool(routine) and all({part, *part.iterancestors()} & set(routine) for part in content)
@@ -69,7 +71,7 @@ def _names(code: Iterable[Element]) -> set[str]:
 def expand(page: Element) -> None:
     for fold in tree.select(page, "details"):
         fold.tag = "div"
-        fold.set("class", "fold")
+        fold.set("class", "fold in-etcd" if "b-in-etcd" in fold.classes else "fold")
         title = fold.find("summary")
         title.tag = "p"
         title.set("class", "fold-title")

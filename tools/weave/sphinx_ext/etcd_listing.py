@@ -44,12 +44,14 @@ def figure(shown: listing.Listing, file: files.File, licence_uri: str) -> str:
     """Returns the HTML of a listing, in the markup of our own excerpts."""
     link = shown.link
     html = dict(enumerate(file.excerpt(link), link.first))
-    rows = list(shown.rows(file.text.split("\n")))
+    source = file.text.split("\n")
+    shown.check_gaps(source)
+    rows = list(shown.rows(source))
     lines = "".join(_row(number, html[number], is_gap) for number, is_gap in rows)
     parts = [f'<span class="x-file"><a href="{link.url}">{link.path}</a></span>']
     parts += [f'<code class="x-scope">{escape(shown.function)}</code>'] if shown.function else []
     parts += [_("abridged")] if rows != [(number, False) for number in html] else []
-    parts += [escape(file.credit), f'<a href="{licence_uri}">{files.LICENCE}</a>']
+    parts += [f'<small>{escape(file.credit)}, <a href="{licence_uri}">{files.LICENCE}</a></small>']
     where = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
     return (
         f'<figure class="excerpt x-etcd" data-view="build" data-file="{link.path}">'
@@ -76,17 +78,18 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
 
 
 def _compare(box: nodes.Element) -> None:
-    """If a table of branches follows etcd's listing, groups both with our preceding excerpt.
+    """If a table of branches follows etcd's listing, groups both.
 
-    Our excerpt moves to the end. The three stay children of their section, because the slides look
-    for them there.
+    An excerpt of ours directly before the listing moves to the end of the group. All stay children
+    of their section, because the slides look for them there.
     """
     after = box.next_node(descend=False, siblings=True)  # the theme wraps a table in a container
     if after and any("b-branches" in table["classes"] for table in after.findall(nodes.table)):
         at = box.parent.index(box)
-        box.parent.insert(at + 1, box.parent.pop(at - 1))
+        if box.parent[at - 1].astext().startswith('<figure class="excerpt'):
+            box.parent.insert(at + 1, box.parent.pop(at - 1))
         box.parent.insert(at + 2, base.raw("</div>"))
-        box.parent.insert(at - 1, base.raw('<div class="b-compare">'))
+        box.parent.insert(box.parent.index(box), base.raw('<div class="b-compare">'))
 
 
 def setup(app: Sphinx) -> None:

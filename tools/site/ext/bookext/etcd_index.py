@@ -144,8 +144,9 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
         return
 
     def address(location: Location) -> str:
+        """The query opens the section's block "In etcd"."""
         uri: str = app.builder.get_relative_uri(page, location.page)
-        return f"{uri}#{location.anchor}" if location.anchor else uri
+        return f"{uri}?in-etcd#{location.anchor}" if location.anchor else uri
 
     entries = etcd_mentions.entries(app.env)
     link_literals(doctree, entries, address)

@@ -118,7 +118,9 @@ def _is_only_on_slide(node: nodes.Node) -> bool:
 
 def _is_about_our_code(literal: nodes.literal, anchors: set[str]) -> bool:
     """Whether a name is in the section "Build it", or in a step's text about our code. A step may
-    also describe etcd, but those paragraphs link to etcd's source."""
+    also describe etcd, but those paragraphs link to etcd's source or are in a block "In etcd"."""
+    if any("in_etcd" in parent for parent in _ancestors(literal)):
+        return False
     if "build-it" in anchors:
         return True
     targets = (link.get("refuri", "") for link in literal.parent.findall(nodes.reference))

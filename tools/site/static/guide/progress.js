@@ -88,5 +88,5 @@
   classList.toggle("has-progress", read().position.page !== "");
   addEventListener("storage", notify);
   addEventListener("pageshow", notify); // the Back button restores a page without running scripts
-  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify };
+  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify, attempt };
 })();

@@ -48,6 +48,7 @@
 
   /** Scrolls an element of the text into view, if it is outside the window or under the sheet. */
   function reveal(element) {
+    element.closest(".b-in-etcd")?.setAttribute("open", "");
     const { top, bottom } = element.getBoundingClientRect();
     const sheetTop = pane.getBoundingClientRect().top;
     const end = sheetTop || innerHeight;
