@@ -35,7 +35,7 @@ using Id = std::int64_t;      ///< The ID of a lease.
 using Millis = std::int64_t;  ///< A time in milliseconds on a monotonic clock.
 using Leases = std::map<Id, apply::Lease>;  ///< The replicated leases, by ID.
 
-/// The time between two checkpoints of remaining TTLs: five minutes, as in etcd.
+/// Five minutes between checkpoints. Unlike in etcd, all leases share one schedule.
 inline constexpr Millis kCheckpointInterval = 300'000;
 /// The maximum number of leases that one round revokes.
 inline constexpr std::size_t kMostRevoked = 1000;

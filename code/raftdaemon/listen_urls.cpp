@@ -39,8 +39,8 @@ std::vector<UrlFlag> allUrlFlags() {
 }
 
 // Returns a text that is equal for two URLs if they differ only in the use of TLS, or if
-// one has localhost and the other its address. Other names are not resolved, because the
-// result must be the same in every call.
+// one has localhost and the other its IPv4 address. Other names are not resolved, because
+// the result must be the same in every call.
 std::string socketOf(const std::string& url) {
   if (const auto path = rafthttp::socketPathOf(url)) return "unix:" + *path;
   std::string socket = url.substr(url.find(':') + 1);
