@@ -14,21 +14,30 @@ MARKS = {"x-add": "+", "x-del": "−", "x-ctx": " ", "x-gap": " "}
 
 
 def rewrite(page: Element, coloured: Container[str]) -> None:
-    for folded in tree.select(page, ".x-comment"):
+    for folded in tree.select(page, ".x-comment", ".x-blank", ".x-key"):
         folded.drop_tree()
     for excerpt in tree.select(page, "figure.excerpt"):
-        lines = [_numbered(line, coloured) for line in tree.select(excerpt, ".x-line")]
-        tree.replace(excerpt.find("section"), tree.make("div", "listing numbered", *lines))
+        for piece in excerpt.findall("section"):
+            rows = tree.select(piece, ".x-line", ".x-value", ".x-deleted")
+            lines = [_numbered(row, coloured, "x-newborn" in excerpt.classes) for row in rows]
+            tree.replace(piece, tree.make("div", "listing numbered", *lines))
     for block in tree.select(page, "pre"):
         lines = [_line("line", row) for row in _rows(_runs(block, coloured))]
         tree.replace(block, tree.make("div", "listing plain", *lines))
 
 
-def _numbered(line: Element, coloured: Container[str]) -> Element:
-    kind = next(name for name in line.classes if name in MARKS)
+def _numbered(line: Element, coloured: Container[str], is_all_new: bool) -> Element:
+    if "x-value" in line.classes:
+        return tree.make("div", "x-value", "→ ", *line)
+    kind = next((name for name in line.classes if name in MARKS), "x-add")
+    if is_all_new and kind == "x-add":
+        kind = "x-ctx"
     number = line.get("data-n") or line.get("data-o") or ""
-    gutter = tree.make("span", "gutter", f"{number:>4} {MARKS[kind]} ".replace(" ", "\xa0"))
-    return _line(f"line {kind}", _rows(_runs(line, coloured))[0], gutter)
+    label = line.get("data-label")  # in a deliberate bug
+    margin = f"{label:>7} " if label else f"{number:>4} {MARKS[kind]} "
+    gutter = tree.make("span", "gutter", margin.replace(" ", "\xa0"))
+    note = line.get("data-note")
+    return _line(f"line {kind}", [("", note)] if note else _rows(_runs(line, coloured))[0], gutter)
 
 
 def _line(classes: str, row: list[Run], *before: Element) -> Element:

@@ -432,8 +432,17 @@ later("folded comments", () =>
   withExcerpt("figure.excerpt:has(.x-comment)", async (page, figure) => {
     const comment = figure.locator(".x-comment").first();
     if (await comment.isVisible()) return "the comment is not folded";
-    await figure.getByRole("button", { name: "All comments" }).click();
+    await figure.getByRole("button", { name: "Show hidden comments" }).click();
     return (await comment.isVisible()) ? "" : "the button does not show the comment";
+  }),
+);
+
+later("folded log calls", () =>
+  withExcerpt("figure.excerpt:has(.x-log-rest)", async (page, figure) => {
+    const line = figure.locator(".x-log-rest").first();
+    if (await line.isVisible()) return "the log call is not folded";
+    await figure.locator(".x-log:has(+ .x-log-rest) button").first().click();
+    return (await line.isVisible()) ? "" : "the marker does not show the log call";
   }),
 );
 

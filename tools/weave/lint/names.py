@@ -114,12 +114,14 @@ def pasted(history: History) -> Iterator[WeaveError]:
     """Checks that no excerpt directive has pasted code as its content."""
     for path in history.pages():
         for d in rst.read(path, history.root).directives:
-            if d.name in excerpts.VERBS and d.content:
+            if d.name in excerpts.VERBS and any(
+                line and not line.startswith((" ", ".. after::")) for line in d.content
+            ):
                 yield WeaveError(
                     d.file,
                     d.content_line,
-                    f"{d.name} takes no content",
-                    "the excerpt comes from the code; put prose before or after the directive",
+                    f"{d.name} takes no content except `after` directives",
+                    "the excerpt comes from the code; indent prose below `.. after:: CODE`",
                 )
 
 

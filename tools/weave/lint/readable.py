@@ -41,7 +41,7 @@ DISCOURAGED = re.compile(rf"(?<![\w-])(?:({')|('.join(REPLACEMENTS)}))(?![\w-])"
 NOT_PROSE = re.compile(
     r"``.+?``|<[^<>\n]+>`|^( *)\.\. (?:run|code-block)::.*(?:\n(?:\1 +.*)?$)*"
     r"|^ *:(?:find|replace|dies|run|clue):.*|^\.\. (?:incident|rules)::.*"
-    r"|^( *):fold-comments:.*(?:\n\2 +\S.*)*"
+    r"|^ *\.\. after::.*|^( *):fold-comments:.*(?:\n\2 +\S.*)*"
     r"|^(?:find|replace|fails_with|name) = (?:'''[\s\S]*?'''|.*)",
     re.MULTILINE,
 )

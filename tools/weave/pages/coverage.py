@@ -10,7 +10,7 @@ from weave.cpp.symbols import Symbol, SymbolIndex
 from weave.errors import WeaveError
 from weave.pages import breaks, excerpts, rst, supporting
 from weave.story import PROOFS, Chapter, Stage
-from weave.trees.diff import REMOVED, Row
+from weave.trees.diff import ELIDED, REMOVED, Row
 from weave.trees.history import History
 
 Line = tuple[str, int]  # ("new" or "old", number)
@@ -131,6 +131,28 @@ def chapters_showing(history: History, stage: Stage, file: str) -> list[Chapter]
     rows = [row for row in history.diff(stage, file) if row.changed]
     showing = [c for c in chapters if any(shown_by(history, c).has(stage, file, r) for r in rows)]
     return showing or [history.story.chapter(stage.chapter)]
+
+
+def recalled_from(history: History, excerpt: excerpts.Excerpt, here: Chapter) -> int | None:
+    """Returns the number of the last chapter before `here` that wrote lines of a `recall`.
+
+    Exempt code has no such chapter, because a page uses `recall` to show it for the first time.
+    """
+    file, lines = excerpt.file, {row.new for row in excerpt.rows if row.kind != ELIDED}
+    stage = None if exempt(file) else excerpt.stage
+    while stage and lines:
+        stage = history.since(stage, file)
+        rows = [row for row in history.diff(stage, file) if row.new in lines]
+        written = [row for row in rows if row.changed]
+        chapters = history.story.chapters_of(stage)
+        for chapter in (c for c in reversed(chapters) if written and c.number < here.number):
+            if len(chapters) == 1 or any(
+                shown_by(history, chapter).has(stage, file, row) for row in written
+            ):
+                return chapter.number
+        lines = {row.old for row in rows if row.old and row.text.strip(" {};")}
+        stage = history.previous(stage)
+    return None
 
 
 def check(chapter: Chapter, history: History) -> list[WeaveError]:

@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field, replace
+from itertools import takewhile
 
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError, did_you_mean
@@ -21,6 +22,7 @@ from weave.trees.history import History
 VERBS = ("newborn", "grow", "recall", "retire")
 LIMIT = 70  # new lines in one unfolded excerpt: as many as a function may have
 FAR = 3  # context lines kept beside a change
+CLOSING = re.compile(r"\s*\}[});,]*\s*(//.*)?")
 Ranges = list[tuple[int, int]]
 
 
@@ -38,6 +40,10 @@ class Excerpt:
     removed: int = 0
     symbols: list[Symbol] = field(default_factory=list)
     comments: frozenset[Row] = frozenset()  # the rows whose comments are folded
+    logs: list[list[Row]] = field(default_factory=list)  # the log calls behind a marker
+    values: dict[Row, list[tuple[str, str]]] = field(default_factory=dict)  # (label, text)
+    cuts: list[Row] = field(default_factory=list)  # the rows that prose follows
+    recalled_from: int | None = None  # a chapter's number
 
     def displayed(self) -> set[tuple[str, int]]:
         """The changed lines that this shows: ("new" or "old", number)."""
@@ -134,6 +140,23 @@ def build(
         [s for t in targets for s in t.symbols],
         folded_comments.select(rows, fold_comments),
     )
+
+
+def row_with(rows: list[Row], text: str) -> Row:
+    """Returns the only row that equals or else contains the text. Removed rows come second."""
+    found = [row for row in rows if row.kind != ELIDED and text in row.text]
+    found = [row for row in found if row.kind != REMOVED] or found
+    found = [row for row in found if row.text.strip() == text] or found
+    if len(found) != 1:
+        problem = f"“{text}” must match one line of the excerpt, not {len(found)}"
+        raise WeaveError("", None, problem, "quote a piece of code that only this line has")
+    return found[0]
+
+
+def end_of_piece(rows: list[Row], row: Row) -> Row:
+    """Returns the last of the closing braces that directly follow a row, or else that row."""
+    below = rows[rows.index(row) + 1 :]
+    return [row, *takewhile(lambda one: CLOSING.fullmatch(one.text), below)][-1]
 
 
 # Names to lines.

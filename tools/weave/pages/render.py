@@ -33,6 +33,7 @@ VIEWS = (
     ("after", N_("After")),
 )
 NEAR = 3  # context lines that the diff view keeps beside a change
+PROSE = "<!--prose-->"  # stands in for the prose that follows each of an excerpt's `cuts`
 TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ctx")}
 
 
@@ -77,7 +78,7 @@ def _spans(kind: Any, value: str) -> str:
     )
 
 
-def _line(row: Row, old: list[str], new: list[str], far: bool, fold_comment: bool) -> str:
+def _line(row: Row, old: list[str], new: list[str], classes: str, fold_comment: bool) -> str:
     if row.kind == ELIDED:
         return f'<span class="x-line x-gap">⋯ {escape(row.text)}\n</span>'.replace("⋯ \n", "⋯\n")
     tag, css = TAGS[row.kind]
@@ -85,12 +86,19 @@ def _line(row: Row, old: list[str], new: list[str], far: bool, fold_comment: boo
     numbers = (f' data-o="{row.old}"' if row.old else "") + (
         f' data-n="{row.new}"' if row.new else ""
     )
-    css += " x-far" if far else ""
+    css += classes
     if fold_comment and has_code(row):
         html = html.replace('<span class="c1">', '<span class="c1 x-comment">')
     elif fold_comment:
         css += " x-comment"
     return f'<{tag} class="x-line {css}"{numbers}>{html}\n</{tag}>'
+
+
+def _value(row: Row, label: str, text: str) -> str:
+    indent = len(row.text) - len(row.text.lstrip())
+    label = escape(_("{label}: ", label=label)) if label else ""
+    case = f"<span>{label}<b>{escape(text)}</b></span>"
+    return f'<span class="x-value" style="--indent: {indent}">{case}</span>'
 
 
 def code(excerpt: Excerpt, history: History) -> str:
@@ -103,10 +111,19 @@ def code(excerpt: Excerpt, history: History) -> str:
     rows = excerpt.rows
     changes = [n for n, row in enumerate(rows) if row.kind in (ADDED, REMOVED)]
     near = {m for n in changes for m in range(n - NEAR, n + NEAR + 1)}
-    return "".join(
-        _line(row, old, new, row.kind == KEPT and n not in near, row in excerpt.comments)
-        for n, row in enumerate(rows)
-    )
+    logs = {row: " x-log-rest" for call in excerpt.logs for row in call}
+    logs |= {call[0]: " x-log" for call in excerpt.logs}
+    html: list[str] = []
+    for n, row in enumerate(rows):
+        is_far = row.kind == KEPT and n not in near and row not in excerpt.values and not excerpt.cuts
+        classes = logs.get(row, "") + (" x-far" if is_far else "")
+        if html[-1:] == [PROSE] and not row.text.strip():
+            classes += " x-blank"  # only Copy needs it
+        html.append(_line(row, old, new, classes, row in excerpt.comments))
+        html += [_value(row, *case) for case in excerpt.values.get(row, ())]
+        if row in excerpt.cuts:
+            html.append(PROSE)
+    return "".join(html)
 
 
 def scope(excerpt: Excerpt) -> str:
@@ -124,13 +141,10 @@ def _caption(excerpt: Excerpt, source: str, tabs: str) -> str:
     parts = [f'<span class="x-file">{link}</span>']
     if scope(excerpt):
         parts.append(f'<code class="x-scope">{escape(scope(excerpt))}</code>')
-    if excerpt.verb != "recall":
-        parts.append(
-            f'<span class="x-count"><span class="x-plus">+{excerpt.added}</span> '
-            f'<span class="x-minus">−{excerpt.removed}</span></span>'
-        )
-    parts.append(f'<span class="x-stage">{excerpt.stage.name}</span>')
     line = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
+    if excerpt.recalled_from:
+        origin = _("Recalled from chapter {number}", number=excerpt.recalled_from)
+        line = f'<span class="x-badge">{origin}</span> {line}'
     words = f'<span class="x-words">{escape(excerpt.caption)}</span>' if excerpt.caption else ""
     return f'<figcaption>{words}<span class="x-where">{line}</span>{tabs}</figcaption>'
 
@@ -152,16 +166,23 @@ def figure(excerpt: Excerpt, history: History, ident: str = "", source: str = ""
     views = excerpt.verb == "grow"
     panel = f' role="tabpanel" aria-labelledby="{ident}-build"' if views else ""
     label = f"{excerpt.file} {scope(excerpt)}".strip()
-    # The one who scrolls sideways by keyboard needs a place to stand.
-    body = (
-        f'<section class="x-code highlight" id="{ident}-code"{panel}><pre tabindex="0" '
-        f'role="group" aria-label="{escape(label)}"><code>{code(excerpt, history)}</code></pre>'
-        "</section>"
-    )
+
+    def section(lines: str, attributes: str = "") -> str:
+        # The tabindex lets a keyboard scroll sideways.
+        return lines and (
+            f'<section class="x-code highlight"{attributes}><pre tabindex="0" '
+            f'role="group" aria-label="{escape(label)}"><code>{lines}</code></pre></section>'
+        )
+
+    first, *pieces = code(excerpt, history).split(PROSE)
+    body = section(first, f' id="{ident}-code"{panel}')
+    body += "".join(f'<div class="x-prose">{PROSE}</div>{section(piece)}' for piece in pieces)
     tabs = _tabs(ident) if views else ""
+    view = "after" if excerpt.verb == "newborn" else "build"  # wholly new code has no marks
     html = (
-        f'<figure class="excerpt x-{excerpt.verb}" id="{ident}" data-view="build" '
-        f'data-file="{escape(excerpt.file)}">{_caption(excerpt, source, tabs)}{body}</figure>'
+        f'<figure class="excerpt x-{excerpt.verb}" id="{ident}" data-view="{view}" '
+        f'data-stage="{excerpt.stage.name}" data-file="{escape(excerpt.file)}">'
+        f"{_caption(excerpt, source, tabs)}{body}</figure>"
     )
     if excerpt.fold is not None:
         lines = _("{count} lines of {file}", count=excerpt.added, file=excerpt.file)

@@ -19,7 +19,8 @@ LINES_TYPED_PER_MINUTE = 5
 MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
 FOLDS = ("fold", "background")
-NOT_PROSE = (*excerpts.VERBS, "run", "for-teachers", "on-slide", *FOLDS)
+AROUND_PROSE = (*excerpts.VERBS, "after")  # only their content is prose
+NOT_PROSE = ("run", "for-teachers", "on-slide", *FOLDS)
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
@@ -77,8 +78,10 @@ def effort(history: History, chapter: Chapter) -> Effort:
     unfolded = typed = 0
     files = set()
     for directive in directives:
-        if directive.name in NOT_PROSE:
-            for index in range(directive.line - 1, min(directive.end_line, len(lines))):
+        if directive.name in (*NOT_PROSE, *AROUND_PROSE):
+            has_prose = directive.name in AROUND_PROSE and "fold" not in directive.options
+            end = directive.content_line - 1 if has_prose else directive.end_line
+            for index in range(directive.line - 1, min(end, len(lines))):
                 lines[index] = ""
         if directive.name not in excerpts.VERBS:
             continue

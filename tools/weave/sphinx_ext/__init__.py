@@ -1,6 +1,7 @@
 """The Sphinx extension: `extensions = ["weave.sphinx_ext"]` with tools/ on sys.path.
 
 newborn grow recall retire   excerpts of the code, by symbol
+after                        prose between the lines of an excerpt
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
 invariant, :inv:             a named invariant, and links to it
@@ -15,16 +16,14 @@ from __future__ import annotations
 from pathlib import Path
 from typing import Any
 
-from docutils import nodes
-from docutils.parsers.rst import directives
 from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
-from weave.pages import excerpts, render, withheld, words
 from weave.sphinx_ext import (
     base,
     etcd_listing,
     etcd_walk,
+    excerpt,
     folds,
     page,
     roles,
@@ -36,52 +35,6 @@ from weave.sphinx_ext import (
 
 class WeaveFailed(SphinxError):
     category = "weave"
-
-
-class ExcerptDirective(base.WeaveDirective):
-    """newborn, grow, recall and retire: the verb is the directive's name."""
-
-    required_arguments = 1
-    optional_arguments = 0
-    final_argument_whitespace = True
-    option_spec = {
-        "stage": directives.unchanged,
-        "fold": directives.unchanged_required,
-        "fold-comments": directives.unchanged_required,
-        "without": directives.unchanged,
-        "caption": directives.unchanged,
-    }
-
-    def make(self) -> list[nodes.Node]:
-        fold = self.options.get("fold")
-        excerpt = excerpts.build(
-            base.history(),
-            self.name,
-            self.arguments[0].replace("\n", " "),
-            self.stage,
-            without=self.options.get("without", "").replace("\n", " "),
-            fold=fold and words.text(fold, "title of folded code"),
-            caption=words.text(self.options.get("caption", ""), "caption of code"),
-            fold_comments=self.options.get("fold-comments", ""),
-        )
-        base.note_files(self.env, excerpt.file)
-        excerpt, tasks = withheld.redact(excerpt, base.history(), self.config.weave_withheld or [])
-        if not excerpt.rows:
-            whole = not excerpt.scopes or "frame" in excerpt.scopes
-            name = excerpt.file if whole else render.scope(excerpt)
-            return [self.yours(task, name) for task in tasks]
-        return [self.figure(excerpt), *map(self.yours, tasks)]
-
-    def figure(self, excerpt: excerpts.Excerpt) -> nodes.Node:
-        taken = self.env.temp_data.setdefault("weave_idents", set())
-        ident, n = excerpt.ident, 1
-        while ident in taken:
-            n += 1
-            ident = f"{excerpt.ident}-{n}"
-        taken.add(ident)
-        at = base.history().previous(excerpt.stage) if self.name == "retire" else excerpt.stage
-        uri = self.source_uri(at, excerpt.file) if at else ""
-        return base.raw(render.figure(excerpt, base.history(), ident, uri))
 
 
 def _begin(app: Any) -> None:
@@ -105,8 +58,7 @@ def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_root", None, "env")
     app.add_config_value("weave_withheld", None, "env")  # a handout's tasks, possibly []
     app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
-    for verb in excerpts.VERBS:
-        app.add_directive(verb, ExcerptDirective)
+    excerpt.setup(app)
     app.add_directive("etcd-walk", etcd_walk.WalkDirective)
     app.add_directive("supporting", supporting.SupportingDirective)
     etcd_listing.setup(app)

@@ -409,22 +409,27 @@ class BreakItDirective(base.WeaveDirective):
             )  # a constant's comment
             above = context(max(1, start), found.line - 1)
             below = context(found.line + len(found.before), scope.last_line)
+        correct, bug = _("correct"), _("bug")
         gone = "".join(
-            f'<del class="x-line x-del" data-o="{n}">{old[n - 1]}\n</del>'
+            f'<del class="x-line x-del" data-o="{n}" data-label="{correct}">{old[n - 1]}\n</del>'
             for n in range(found.line, found.line + len(found.before))
         )
         # Pygments recognizes a comment only if a newline ends it.
         new = highlighted("".join(f"{line}\n" for line in found.after))[:-1]
         come = "".join(
-            f'<ins class="x-line x-add" data-n="{n}">{line}\n</ins>'
+            f'<ins class="x-line x-add" data-n="{n}" data-label="{bug}">{line}\n</ins>'
             for n, line in enumerate(new, found.line)
         )
+        if not any(line.partition("//")[0].strip() for line in found.after):
+            note = _("the correct code is deleted")
+            come = f'<span class="x-deleted" data-label="{bug}" data-note="{note}"></span>'
         file = escape(found.file.removeprefix("code/"))
         ident = f"x-break-{len(self.env.temp_data['weave_breaks'])}"
-        on_purpose, label = _("broken on purpose"), _("{file}, broken", file=file)
+        badge, label = _("Deliberate bug"), _("{file}, broken", file=file)
         return (
-            f'<figure class="excerpt x-broken" id="{ident}" data-view="build"><figcaption>'
-            f'<span class="x-where"><span class="x-file">{file}</span> · {on_purpose}'
+            f'<figure class="excerpt x-broken" id="{ident}" data-view="bug"><figcaption>'
+            f'<span class="x-where"><span class="x-badge">{badge}</span> '
+            f'<span class="x-key" data-label="{correct}"></span><span class="x-file">{file}</span>'
             '</span></figcaption><section class="x-code highlight"><pre tabindex="0" '
             f'role="group" aria-label="{label}"><code>{above}{gone}{come}{below}'
             "</code></pre></section></figure>"

@@ -91,12 +91,35 @@
     const button = document.createElement("button");
     button.type = "button";
     button.className = "x-comments";
-    button.textContent = _("All comments");
-    button.setAttribute("aria-pressed", "false");
+    button.textContent = _("Show hidden comments");
     button.addEventListener("click", () => {
-      button.setAttribute("aria-pressed", String(figure.classList.toggle("x-all-comments")));
+      const isShown = figure.classList.toggle("x-all-comments");
+      button.textContent = isShown ? _("Hide comments") : _("Show hidden comments");
     });
     figure.querySelector("figcaption").append(button);
+  }
+
+  // The style sheet draws the marker's text, so the line's own text remains the code to copy.
+  function foldLogCall(first) {
+    const [, indent, name] = first.textContent.match(/^( *)([^(]*)/);
+    const code = document.createElement("span");
+    code.append(...first.childNodes);
+    const hidden = [code];
+    for (let line = first; (line = line.nextElementSibling)?.matches(".x-log-rest");)
+      hidden.push(line);
+    for (const part of hidden) part.classList.add("x-log-hidden");
+    const marker = document.createElement("button");
+    marker.type = "button";
+    marker.className = "x-log-marker";
+    marker.dataset.call = `${name}(…)`;
+    marker.title = _("Show this log call");
+    marker.style.marginLeft = `${indent.length}ch`;
+    marker.addEventListener("click", () => {
+      for (const part of hidden) part.classList.remove("x-log-hidden");
+      first.closest("pre").focus({ preventScroll: true });
+      marker.remove();
+    });
+    first.append(marker, code);
   }
 
   // On a phone, lines wrap, and the wrapped part must be indented further than the line's start.
@@ -111,6 +134,7 @@
       wireTabs(figure);
       wireComments(figure);
       wireCopy(figure);
+      figure.querySelectorAll(".x-log").forEach(foldLogCall);
       if (isPhone) noteIndentation(figure);
     }
   }

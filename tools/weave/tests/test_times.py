@@ -35,3 +35,4 @@ def test_folded_code_counts_for_building_but_not_for_reading(tree) -> None:
     assert (shown.words, shown.commands) == (folded.words, folded.commands) == (4, 1)
     assert shown.unfolded_lines >= shown.typed_lines == folded.typed_lines > 0
     assert folded.unfolded_lines == 0
+    assert effort("\n   .. after:: int count()\n\n      Four five.\n").words == 6

@@ -36,6 +36,7 @@ LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a 
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
 EXCERPT = re.compile('<figure class="excerpt')  # a folded excerpt starts with its fold
 LABELLED = re.compile(r"\*\*[^*]+\.\*\*")  # a paragraph that opens with a heading in bold
+INTRODUCTION = re.compile(r"(?:(?![.?!][*”)]*\s).)*:", re.DOTALL)  # one sentence, up to a colon
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
 
 logger = logging.getLogger(__name__)
@@ -52,6 +53,7 @@ class Slide:
     shown: list = field(default_factory=list)
     notes: list = field(default_factory=list)
     lead: list = field(default_factory=list)  # one sentence between the title and the content
+    is_go: bool = False
 
 
 def slides(page):
@@ -105,11 +107,37 @@ def _section_slides(section, used):
             found += _statements("invariants", _("Invariants"), invariants)
         elif _is(part, "figure", "scene"):
             found += _scene(part)
+        elif _has(part, "b-etcd"):
+            found.append(_go(part, section))
         elif not isinstance(part, nodes.section):
             found += cued(part, _block_slides(part, section))
         elif "map" not in part["ids"]:  # the map is too detailed for a slide
             found += _section_slides(part, used)
+    if _step_of(section) is section:  # a step opens with a slide of its own, not with etcd's Go
+        start = next((at for at, one in enumerate(found) if one.title == _title(section)), -1) + 1
+        found[:start] = sorted(found[:start], key=lambda one: one.is_go)
     return found
+
+
+def _step_of(section: nodes.Element) -> nodes.section | None:
+    """Returns the step that is, or contains, a section."""
+    if not isinstance(section, nodes.section):
+        return None
+    is_step = english(section.next_node(nodes.title)).startswith("Step ")
+    return section if is_step else _step_of(section.parent)
+
+
+def _go(listing: nodes.Element, section: nodes.section) -> Slide:
+    """Returns the slide of an `etcd-source`. Its title follows the title of its step."""
+    figure, *caption = listing.children
+    title, lead = [nodes.Text(_("In etcd"))], opening(caption[0]) if caption else []
+    shown = _cut(figure.astext(), listing)
+    slide = Slide("code", title, shown, _prose(section), as_lead(lead), is_go=True)
+    [slide] = cued(listing, [slide])
+    if step := _step_of(section):
+        mark = nodes.inline("", f" {text_of(slide.title)}", classes=["s-part"])
+        slide.title = [*_title(step), mark]
+    return slide
 
 
 def cued(part: nodes.Element, found: list[Slide]) -> list[Slide]:
@@ -134,12 +162,9 @@ def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
         return [composed(part, section)]
     if _has(part, "b-walk"):
         return _walk(part, section)
-    if _has(part, "b-etcd"):
-        figure, *caption = part.children
-        title, lead = [nodes.Text(_("In etcd’s source"))], opening(caption[0]) if caption else []
-        return [Slide("code", title, _cut(figure.astext(), part), _prose(section), as_lead(lead))]
-    if "cue" in part and isinstance(part, nodes.raw) and EXCERPT.match(part.astext()):
-        return [Slide("code", _title(section), _cut(part.astext(), part), _prose(section))]
+    code = part.astext() if isinstance(part, nodes.raw) else part.get("excerpt", "")
+    if "cue" in part and EXCERPT.match(code):
+        return [Slide("code", _title(section), _cut(code, part), _prose(section))]
     if "cue" in part and (_has(part, "b-run") or isinstance(part, nodes.literal_block)):
         return [Slide("code", _title(section), [part], _prose(section))]
     if _is(part, "figure", "picture"):
@@ -312,6 +337,7 @@ def _limits(section):
     if not english(section.next_node(nodes.title)).startswith("What "):
         return []
     paragraphs = [part for part in section.children if isinstance(part, nodes.paragraph)]
+    paragraphs = [part for part in paragraphs if not INTRODUCTION.fullmatch(english(part))]
     leads = [next(sentences(part)) for part in paragraphs if english(part).startswith("*")]
     return list(map(as_paragraph, leads)) if len(leads) > 1 else []
 
@@ -329,7 +355,8 @@ def _question(section: nodes.section) -> tuple[int, list[nodes.Node]]:
 
 
 def _prose(section):
-    return [part for part in section.children if isinstance(part, TEXT)]
+    parts = (one for part in section for one in (part if "excerpt" in part else [part]))
+    return [part for part in parts if isinstance(part, TEXT)]
 
 
 def _title(section):

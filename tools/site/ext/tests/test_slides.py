@@ -95,6 +95,13 @@ def test_a_cue_is_compared_with_the_range_of_etcds_listing(warnings, options, co
     assert len(warnings) == count
 
 
+def test_prose_inside_an_excerpt_becomes_the_notes_of_one_slide():
+    whole, between = excerpt("a", "b").astext(), prose("Why.")
+    pieces = nodes.Element("", excerpt("a"), between, excerpt("b"), excerpt=whole)
+    slide = deck.slides(page(section("Step", cue("A."), pieces)))[-1]
+    assert (slide.shown[0].astext(), slide.notes) == (whole, [between])
+
+
 def test_a_cue_that_no_longer_matches_its_code_is_reported(warnings):
     step_of(cue("A.", show=["gone"]), excerpt("a"))
     assert warnings == ["on-slide: “gone” must match one line of the excerpt, not 0"]
@@ -327,3 +334,17 @@ def test_code_answers_an_exercise_only_if_it_shows_the_exercise_s_lines(file, li
 def test_links_lead_from_the_deck_to_the_pages():
     moved = slides.relocated('<a href="#a"><a href="../glossary.html#b">', "docs/evening/store")
     assert moved == '<a href="../docs/evening/store.html#a"><a href="../docs/glossary.html#b">'
+
+
+def test_go_follows_the_first_slide_of_its_step_and_has_its_title():
+    go = nodes.container("", excerpt("tick()"), prose("A footnote."), classes=["b-etcd"])
+    found = step_of(cue("The point."), go, cue("Ours."), excerpt("tick();"))
+    assert [(text_of(slide.title), text_of(slide.lead)) for slide in found] == [
+        ("Step 1", "Ours."),
+        ("Step 1 In etcd", "The point."),
+    ]
+
+
+def test_a_sentence_that_introduces_a_listing_is_not_a_limit():
+    texts = "**In etcd,** a struct has them.", "**In our code,** ``a.b`` has these\nfields:"
+    assert kinds(deck.slides(page(section("What a node stores", *map(prose, texts))))) == ["first"]

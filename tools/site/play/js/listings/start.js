@@ -38,7 +38,7 @@ function opener(label, title, what) {
 
 /** Returns the first line of a listing that belongs to a function which the tests execute. */
 function executedLine(figure) {
-  if (figure.querySelector(".x-stage")?.textContent !== chapter.stage) return undefined;
+  if (figure.dataset.stage !== chapter.stage) return undefined;
   const functions = chapter.functions[figure.dataset.file] ?? [];
   const isExecuted = (line) =>
     functions.some(([, first, last, executed]) => executed && first <= line && line <= last);
