@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
+from itertools import accumulate, pairwise
 
 from weave.errors import WeaveError
 from weave.etcd import links
@@ -18,6 +19,8 @@ COMMENT = re.compile(r"\s*//(?! gofail:)")
 LOG_CALL = re.compile(
     r"\s*(?:\w+\.)*(?:logger|lg|Logger|(?:get)?Logger\(\))\.(?:Debug|Info|Warn|Warning|Error)f?\("
 )
+# Go's strings, runes, raw strings and comments, in which brackets do not count.
+NOT_CODE = re.compile(r""""(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|`[^`]*`|//.*|/\*(?s:.*?)\*/""")
 
 
 @dataclass(frozen=True)
@@ -53,13 +56,32 @@ class Listing:
                 is_in_gap = True
                 yield number, True
 
+    def check_gaps(self, lines: Sequence[str]) -> None:
+        """Rejects a gap that hides only one end of a block, or the `} else {` between two blocks.
+
+        The visible lines would seem to run under a different condition than they do."""
+        code = _code(lines)
+        for (first, is_gap), (end, _) in pairwise([*self.rows(lines), (self.link.last + 1, False)]):
+            if is_gap and not _is_balanced("".join(code[first - 1 : end - 1])):
+                problem = f"the gap at line {first} of {self.link} has unbalanced braces"
+                raise WeaveError("", None, problem, "omit a whole block, or only lines inside it")
+
+
+def _code(lines: Sequence[str]) -> list[str]:
+    """Returns the lines of a Go file without their strings, runes and comments."""
+    return NOT_CODE.sub(lambda found: "\n" * found[0].count("\n"), "\n".join(lines)).split("\n")
+
+
+def _is_balanced(code: str) -> bool:
+    depths = list(accumulate(((char == "{") - (char == "}") for char in code), initial=0))
+    return min(depths) == depths[-1] == 0
+
 
 def _log_calls(lines: Sequence[str]) -> Iterator[int]:
     """Yields the numbers of the lines that belong to a call of a logger."""
     depth = 0
-    for number, line in enumerate(lines, 1):
-        if depth or LOG_CALL.match(line):
-            code = re.sub(r'"(?:\\.|[^"\\])*"|//.*', "", line)
+    for number, code in enumerate(_code(lines), 1):
+        if depth or LOG_CALL.match(code):
             depth += code.count("(") - code.count(")")
             yield number
 

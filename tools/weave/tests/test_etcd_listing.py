@@ -52,3 +52,29 @@ def test_omitted_lines_do_not_count_towards_the_limit():
     assert len(listing.parse("shop.go#L1-L60", "11-20").numbers) == listing.MAX_LINES
     with pytest.raises(WeaveError, match="more than 50 lines"):
         listing.parse("shop.go#L1-L60", "11-19")
+
+
+BRANCHES = r"""if open {
+    say("\"{", '{', '"', "//") // {
+    say(`{
+    {`) /* {
+    { */
+} else {
+    // A comment.
+    leave("//", door{
+    })
+}
+lock()""".split("\n")
+
+
+@pytest.mark.parametrize("without", ["2", "3-5", "2-5 7-9", "1-10", "comments 1-6 8-11"])
+def test_a_gap_may_hide_whole_blocks_and_braces_in_strings_or_comments(without):
+    listing.parse("shop.go#L1-L11", without).check_gaps(BRANCHES)
+
+
+@pytest.mark.parametrize(
+    ("without", "line"), [("1", 1), ("6", 6), ("6-9", 6), ("2 8", 8), ("10-11", 10), ("1 10", 1)]
+)
+def test_a_gap_that_hides_an_else_or_one_end_of_a_block_is_rejected(without, line):
+    with pytest.raises(WeaveError, match=f"gap at line {line} of shop.go"):
+        listing.parse("shop.go#L1-L11", without).check_gaps(BRANCHES)

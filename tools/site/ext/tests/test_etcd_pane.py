@@ -154,6 +154,12 @@ def test_an_abridged_listing_keeps_its_line_numbers_and_marks_its_gaps():
     assert "if wait {\n    ⋯\n  }" in text(figure) and "abridged" in figure
 
 
+def test_a_listing_whose_gap_hides_a_condition_is_rejected():
+    shown = listing.parse("node.go#L9-L14", "10")
+    with pytest.raises(WeaveError, match="unbalanced braces"):
+        etcd_listing.figure(shown, files.File("node.go", NODE), "")
+
+
 def test_notes_lead_to_the_section_and_to_our_code(book):
     notes = data(book / "site/_static/etcd-notes.js")["node.go"]
     assert notes[0]["section"] is None, "a link to the struct is not an explanation"
