@@ -19,8 +19,9 @@ from weave.story import Stage
 SEEDS = "100"
 # These need libraries that not every machine has, and a mark must not depend on the machine.
 OPTIONAL = ("/oracle/", "/on_lmdb_test")
-# The tests of the printers check the test setup, and not the student's work.
-UNGRADED = (*OPTIONAL, "/printers_test")
+# The tests of the printers check the test setup, and not the student's work. The time of a
+# lease's first checkpoint is a choice of the book's server, which a student need not copy.
+UNGRADED = (*OPTIONAL, "/printers_test", "/first_checkpoint_test")
 
 
 @dataclass(frozen=True)
