@@ -12,7 +12,7 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 
 from weave.errors import WeaveError
-from weave.pages import coverage, excerpts, log_calls, render, rst, withheld, words
+from weave.pages import coverage, excerpts, log_calls, render, rst, stories, withheld, words
 from weave.sphinx_ext import base
 from weave.trees.diff import Row
 
@@ -103,8 +103,6 @@ class ExcerptDirective(base.WeaveDirective):
         found: dict[Row, list[tuple[str, str]]] = {}
         root, slug = base.history().root, self.env.docname.rpartition("/")[2]
         for name in self.options.get("values", "").split():
-            from weave.pages import stories
-
             self.env.note_dependency(str(stories.recording_path(root, slug)))
             recorded = stories.values(root, slug, name)
             found.setdefault(excerpts.row_with(rows, recorded.line), []).extend(

@@ -420,7 +420,7 @@ class BreakItDirective(base.WeaveDirective):
             f'<ins class="x-line x-add" data-n="{n}" data-label="{bug}">{line}\n</ins>'
             for n, line in enumerate(new, found.line)
         )
-        if not any(line.partition("//")[0].strip() for line in found.after):
+        if not come:
             note = _("the correct code is deleted")
             come = f'<span class="x-deleted" data-label="{bug}" data-note="{note}"></span>'
         file = escape(found.file.removeprefix("code/"))

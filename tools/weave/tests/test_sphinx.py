@@ -113,6 +113,8 @@ def test_pages_build(tree):
     html = tree.read("out/chapters/first.html")
     assert "1 test, 1 of them new" in html
     assert '<span class="c1">// twice</span>' in html
+    assert re.findall(r'<(del|ins) [^>]*label="(\w+)', html) == [("del", "correct"), ("ins", "bug")]
+    assert "Recalled" not in html  # this chapter introduces the code of its `recall`
     assert "⋯ add" in html and "The class." in html
     assert 'href="#inv-alpha-1"' in html
     assert 'href="../source/ALPHA.html#code-base-counter-hpp-L' in html
@@ -124,6 +126,56 @@ def test_pages_build(tree):
     assert (tree.root / "out/_static/stages/BETA.tar.gz").exists()
     assert (tree.root / "out/_static/weave.js").exists()
     assert 'id="code-base-fast-hpp-L6"' in tree.read("out/source/BETA.html")
+
+
+INTERLEAVED = """Second
+======
+
+.. recall:: base::Counter::add
+   :stage: ALPHA
+   :values: kept
+
+   .. after:: n_ + 1
+
+      Last.
+
+   .. after:: keep(value)
+
+      *Between*.
+"""
+RECORDED = """
+from types import SimpleNamespace
+from weave.pages import stories
+stories.values = lambda *_: SimpleNamespace(line="keep(value)", cases=[("first", "last_ < 7")])
+"""
+
+
+def test_values_and_prose_stand_between_the_lines_of_one_excerpt(tree):
+    tree.write("chapters/second.rst", INTERLEAVED)
+    assert build(tree, "html", *STRICT, conf=RECORDED).stderr == ""
+    (figure,) = re.findall(r"<figure.*?</figure>", tree.read("out/chapters/second.html"), re.DOTALL)
+    text = " ".join(re.sub(r"<[^>]+>", "", figure).split())
+    assert text.startswith("Recalled from chapter 1 base/counter.hpp · base::Counter::addtemplate")
+    assert text.endswith("keep(value); first: last_ &lt; 7Between. n_ = n_ + 1; } Last.")
+    assert figure.count("<pre") == 2 and "<em>Between" in figure
+
+
+def test_a_handout_keeps_the_prose_of_withheld_code_but_not_its_values(tree):
+    tree.write("chapters/second.rst", INTERLEAVED)
+    task = "Task('Add', 'Yours', 'index', '', ('base::Counter::add',))"
+    conf = f"{RECORDED}from weave.pages.withheld import Task\nweave_withheld = [{task}]\n"
+    assert build(tree, conf=conf).returncode == 0
+    html = tree.read("out/chapters/second.html")
+    assert "Between" in html and "last_" not in html and "keep" not in html
+
+
+def test_misplaced_prose_is_reported_with_its_line(tree):
+    wrong = INTERLEAVED.replace("keep(value)", "keep") + "\n   Loose.\n\n.. after:: a\n\n   B.\n"
+    tree.write("chapters/second.rst", wrong)
+    errors = build(tree).stderr
+    assert "second.rst:12: “keep” must match one line of the excerpt, not 2" in errors
+    assert "second.rst:4: recall takes no content except" in errors
+    assert "second.rst:18: after is not directly inside an excerpt" in errors
 
 
 def test_bookkeeping_is_folded_or_omitted(tree):
