@@ -114,8 +114,8 @@ def grade(
     overwrite_marks: bool = typer.Option(
         False,
         "--overwrite-marks",
-        help="With --moodle: replace the marks that the worksheet already has. Default: keep them, "
-        "and list the differences in review.csv.",
+        help="With --moodle: also replace marks that were set by hand and feedback that was "
+        "edited. review.csv lists every replaced mark.",
     ),
     similarity: Optional[Path] = typer.Option(
         None,

@@ -32,6 +32,7 @@ def read(file: Path, columns: Collection[Collection[str]]) -> tuple[list[str], l
         text = _decoded(file.read_bytes(), shown(file))
     except OSError as error:
         raise Refusal(f"{shown(file)} can't be read: {error.strerror}") from None
+    csv.field_size_limit(max(csv.field_size_limit(), len(text)))  # feedback can exceed the default
     try:
         tables = [list(csv.reader(io.StringIO(text), delimiter=each)) for each in SEPARATORS]
     except csv.Error as error:

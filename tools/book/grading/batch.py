@@ -150,22 +150,20 @@ def run(
 def _fill_worksheet(
     sheet: worksheet.Worksheet, batch: Batch, names: list[str], overwrite: bool
 ) -> None:
-    differences: list[Concern] = []
     for name in names:
         if name not in batch.rows or batch.review.withholding(name):
             batch.review.add(*sheet.withhold(name))
         else:
-            points, max_points = batch.course.total(batch.rows[name])
-            share = points / max_points if max_points else 0
-            differences += sheet.fill(name, share, batch.rows[name], overwrite)
-    batch.review.add(*differences)
-    if differences:
+            batch.review.add(*sheet.fill(name, batch.course, batch.rows[name], overwrite))
+    file = batch.out / MOODLE
+    write_if_changed(file, sheet.text())
+    if sheet.changed:
         terminal.line(
-            f"Marks kept from the worksheet although the grader's differ: {len(differences)}. "
-            "To accept the grader's marks, add --overwrite-marks."
+            f"Upload {shown(file)} to Moodle to import the grades. "
+            f"Rows to change: {len(sheet.changed)} of {len(sheet.rows)}."
         )
-    write_if_changed(batch.out / MOODLE, sheet.text())
-    terminal.line(f"Upload {shown(batch.out / MOODLE)} to Moodle to import the grades.")
+    else:
+        terminal.line(f"No row of the worksheet changes, so {shown(file)} has nothing to upload.")
 
 
 def reject_formats() -> None:

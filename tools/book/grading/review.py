@@ -28,12 +28,14 @@ DUPLICATE = re.compile(r"( ?\(\d+\)|( -)? copy( \d+)?)+$")
 @dataclass(frozen=True)
 class Concern:
     """A problem for the teacher to review. If `withholds` is set, it withholds the mark of
-    `submission`, or the marks of the whole class if `submission` is empty."""
+    `submission`, or the marks of the whole class if `submission` is empty. `quotation` follows the
+    problem in the file, but is too long for the terminal."""
 
     submission: str
     problem: str
     remedy: str
     withholds: bool = True
+    quotation: str = ""
 
     def __str__(self) -> str:
         return f"{self.submission}{': ' * bool(self.submission)}{self.problem} — {self.remedy}"
@@ -61,12 +63,13 @@ class Review:
         rows: list[list[object]] = [list(COLUMNS)]
         for concern in concerns:
             terminal.warn(str(concern))
+            problem = ": ".join(filter(None, (concern.problem, concern.quotation)))
             for name in (
                 names if concern.withholds and not concern.submission else [concern.submission]
             ):
                 is_withheld = bool(name and self.withholding(name))
                 points = plain(provisional[name]) if is_withheld and name in provisional else ""
-                rows.append([name, WITHHELD * is_withheld, points, concern.problem, concern.remedy])
+                rows.append([name, WITHHELD * is_withheld, points, problem, concern.remedy])
         write_if_changed(file, spreadsheets.to_csv(rows))
         if concerns:
             count = sum(bool(self.withholding(name)) for name in names)

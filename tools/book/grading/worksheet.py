@@ -5,9 +5,8 @@ from __future__ import annotations
 
 import csv
 import io
-import re
 from collections.abc import Iterator
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
 
@@ -15,12 +14,14 @@ from book.common import spreadsheets
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises.grades import Grade, plain
-from book.grading import comments, people
+from book.grading import comments, people, regrading
+from book.grading.course import Course
 from book.grading.people import Person
+from book.grading.regrading import NUMBER
 from book.grading.review import Concern
 
 ID, GRADE, MAX_GRADE, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
-NAME, STATUS, GROUP = "full name", "status", "group"
+NAME, STATUS, GROUP, CHANGEABLE = "full name", "status", "group", "grade can be changed"
 # Columns that do not identify a student. A folder may be named after a cell of any other column.
 NON_IDENTIFYING = (
     GRADE,
@@ -28,21 +29,22 @@ NON_IDENTIFYING = (
     FEEDBACK,
     STATUS,
     GROUP,
-    "grade can be changed",
+    CHANGEABLE,
     "online text",
 )
-NUMBER = re.compile(r"\d+([.,]\d+)?")  # some locales use a decimal comma
 REMEDY = "download the assignment's grading worksheet again, in English, with points as grades"
 RENAME = "name the folder after the student's email address in the worksheet"
 
 
 @dataclass
 class Worksheet:
-    """`columns` has the index of each column, by its name in lower case."""
+    """`columns` has the index of each column, by its name in lower case. `changed` has the new
+    cells of the rows to upload, by their index in `rows`."""
 
     head: list[str]
     rows: list[list[str]]
     columns: dict[str, int]
+    changed: dict[int, list[str]] = field(default_factory=dict)
 
     def persons(self, names: list[str]) -> dict[str, Person]:
         """Returns all students: those who submitted as `names`, with the aliases from their rows,
@@ -89,30 +91,40 @@ class Worksheet:
             if mark := self._mark(at):
                 problem = f"the worksheet's mark {mark} for {self._label(at)} is kept"
                 kept.append(Concern(name, problem, "check that mark", withholds=False))
-            else:
-                self._set_comment(at, "")
         return kept
 
-    def fill(self, name: str, share: float, grades: list[Grade], overwrite: bool) -> list[Concern]:
-        """Enters the mark of a submission about which `concerns` reports nothing. If the row has a
-        different mark and `overwrite` is not set, leaves the row alone and returns a concern."""
+    def fill(
+        self, name: str, course: Course, grades: list[Grade], overwrite: bool
+    ) -> list[Concern]:
+        """Enters the result of a submission about which `concerns` reports nothing, if `regrading`
+        allows the change. Returns what the teacher should review."""
         (at,) = self._matching_rows(name)
-        old, new = self._mark(at), plain(share * _number(self._cell(at, MAX_GRADE)))
-        if old and not overwrite and not (NUMBER.fullmatch(old) and _number(old) == new):
-            problem = f"the worksheet's mark {old} is kept, but the grader gives {new}"
-            remedy = f"to accept {new}, empty that cell or add --overwrite-marks"
-            return [Concern(name, problem, remedy, withholds=False)]
-        self.rows[at][self.columns[GRADE]] = str(new)
-        self._set_comment(at, comments.generate(grades))
-        return []
+        points, max_points = course.total(grades)
+        maximum = regrading.number(self._cell(at, MAX_GRADE))
+        mark = plain(points / max_points * maximum) if max_points else 0
+        result = comments.Feedback(self._cell(at, ID), mark, maximum, comments.describe(grades))
+        comment = self._cell(at, FEEDBACK) if FEEDBACK in self.columns else None
+        locked = self._cell(at, CHANGEABLE).lower() == "no"
+        row = regrading.Row(name, self._mark(at), comment, locked, self._decimals)
+        decision = regrading.decide(row, result, course.out_of, overwrite)
+        if decision.comment is not None:
+            self.changed[at] = cells = list(self.rows[at])
+            cells[self.columns[GRADE]] = str(mark)
+            if comment is not None:
+                cells[self.columns[FEEDBACK]] = decision.comment
+        elif comment and not locked and comments.parse(comment).is_html:
+            self.changed[at] = self.rows[at]  # from a moodle.csv that may not have been uploaded
+        return decision.concerns
 
     def _mark(self, at: int) -> str:
         mark = self._cell(at, GRADE)
         return "" if mark == "-" else mark
 
-    def _set_comment(self, at: int, comment: str) -> None:
-        if FEEDBACK in self.columns and not comments.is_by_teacher(self._cell(at, FEEDBACK)):
-            self.rows[at][self.columns[FEEDBACK]] = comment
+    @cached_property
+    def _decimals(self) -> int:
+        """The most decimals of any mark or maximum, because spreadsheets drop trailing zeros."""
+        cells = (self._cell(at, c) for at in range(len(self.rows)) for c in (GRADE, MAX_GRADE))
+        return max(len(found[1] or ".") - 1 for found in map(NUMBER.fullmatch, cells) if found)
 
     @cached_property
     def _persons(self) -> list[Person]:
@@ -155,13 +167,11 @@ class Worksheet:
         return " ".join(filter(None, (self._cell(at, ID), self._cell(at, NAME))))
 
     def text(self) -> str:
-        text = io.StringIO()
-        csv.writer(text, lineterminator="\n").writerows([self.head, *self.rows])
+        """Returns only the rows to change. Uploading another row would replace its comment's HTML
+        with the plain text of the export."""
+        text, rows = io.StringIO(), [self.changed[at] for at in sorted(self.changed)]
+        csv.writer(text, lineterminator="\n").writerows([self.head, *rows])
         return text.getvalue()
-
-
-def _number(cell: str) -> float:
-    return float(cell.replace(",", "."))
 
 
 def load(file: Path) -> Worksheet:

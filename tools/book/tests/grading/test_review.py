@@ -127,8 +127,8 @@ def table(folder, name):
         return list(csv.DictReader(file))
 
 
-@pytest.fixture(autouse=True)
-def quick(monkeypatch):
+@pytest.fixture(autouse=True, scope="module")
+def quick():
     """Runs the real checker once for each distinct answer, and loads the exercises once."""
     check_answer, results, everything = marks.check_answer, {}, model.load_all()
 
@@ -138,8 +138,10 @@ def quick(monkeypatch):
             results[key] = check_answer(paper, prepared, files, sandbox)
         return results[key]
 
-    monkeypatch.setattr(marks, "check_answer", once)
-    monkeypatch.setattr(model, "load_all", lambda: everything)
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(marks, "check_answer", once)
+        patch.setattr(model, "load_all", lambda: everything)
+        yield
 
 
 @pytest.mark.parametrize("seed", [1, 2, 3])
@@ -155,7 +157,8 @@ def test_every_mark_in_a_class_of_200_is_right_or_listed(tmp_path, seed):
         (name,) = (name for name in points if f"_{each.id}_" in name)
         rows = [row for row in uploaded if row["Identifier"] == f"Participant {each.id}"]
         expected = "" if name in listed else str(each.points)
-        assert {points[name], *(row["Grade"] for row in rows)} == {expected}, each
+        assert points[name] == expected, each
+        assert [row["Grade"] for row in rows] == ([expected] if expected else []), each
         assert (tmp_path / "out" / f"{name}.json").exists() == (name not in listed), each
         certain = each.layout in CLEAR and each.row in ROWS[:4] and each.enrolments == 1
         if certain and sum(other.name == each.name for other in students) == 1:

@@ -50,7 +50,7 @@ def test_late_days_count_from_the_end_of_a_moodle_extension(tmp_path, status, po
     put(tmp_path / "course.toml", f"{RULES}{own_table}{ITEM}")
     put(tmp_path / "times.csv", "submission,time\nMia Berg,2026-11-04 09:30\n")
     assert graded(tmp_path, worksheet(tmp_path, status)) == {MIA: points}
-    assert table(tmp_path, "moodle.csv")[0]["Grade"] == points
+    assert [row["Grade"] for row in table(tmp_path, "moodle.csv")] == ([points] if points else [])
 
 
 def test_an_extension_without_a_time_zone_is_reviewed(tmp_path):
@@ -135,7 +135,7 @@ def test_a_folder_with_the_id_of_another_student_gives_that_student_no_mark(tmp_
     put(tmp_path / "course.toml", ITEM)
     put(tmp_path / "in" / f"{name}_3_assignsubmission_file" / ANSWER, RIGHT)
     graded(tmp_path, tmp_path / "sheet.csv")
-    assert [row["Grade"] for row in table(tmp_path, "moodle.csv")] == ["", ""]
+    assert not table(tmp_path, "moodle.csv")
     (concern,) = table(tmp_path, "review.csv")
     assert concern["provisional points"] == "10"
     assert ("group" in concern["problem"]) == any(groups)

@@ -1,0 +1,68 @@
+"""A mock of the export and the import of a Moodle assignment's grading worksheet.
+
+The export follows `format_text` in Moodle's lib/table/classes/base_export_format.php, and the
+import follows `process_import_grades` in mod/assign/feedback/offline/locallib.php. The mock omits
+the import's rejection of rows that were modified after the export.
+"""
+
+import csv
+import html
+import io
+import re
+from dataclasses import dataclass, field
+from decimal import ROUND_HALF_UP, Decimal
+
+COLUMNS = ["Identifier", "Grade", "Maximum Grade", "Grade can be changed", "Feedback comments"]
+
+
+def as_text(stored: str) -> str:
+    for line_end in ("</p>", "\n", "\r"):
+        stored = stored.replace(line_end, "   ")
+
+    def decoded(entity: re.Match[str]) -> str:  # PHP's ENT_COMPAT leaves single quotes encoded
+        return html.unescape(entity[0]).replace("'", entity[0])
+
+    return re.sub(r"&#?\w+;", decoded, re.sub(r"<\S[^>]*(>|$)", "", stored))
+
+
+@dataclass
+class Record:
+    mark: float | None = None
+    comment: str = ""  # HTML
+    locked: bool = False
+
+
+@dataclass
+class Moodle:
+    records: dict[str, Record] = field(default_factory=dict)
+    maximum: float = 100
+    decimals: int = 2
+    decimal_point: str = "."
+    has_comments: bool = True
+
+    def download(self) -> str:
+        rows = [COLUMNS]
+        for identifier, record in self.records.items():
+            marks = map(self._formatted, (record.mark, self.maximum))
+            changeable = "No" if record.locked else "Yes"
+            rows.append([identifier, *marks, changeable, as_text(record.comment)])
+        text = io.StringIO()
+        csv.writer(text).writerows(row if self.has_comments else row[:-1] for row in rows)
+        return text.getvalue()
+
+    def upload(self, text: str) -> None:
+        """Stores a row's comment even if its mark is empty, locked or out of range."""
+        limit = csv.field_size_limit(len(text))
+        rows = list(csv.DictReader(io.StringIO(text)))
+        csv.field_size_limit(limit)  # the limit is global, and the grader must raise it by itself
+        for row in rows:
+            record, mark = self.records[row["Identifier"]], row["Grade"].replace(",", ".")
+            if mark and not record.locked and 0 <= float(mark) <= self.maximum:
+                record.mark = float(mark)
+            record.comment = row.get("Feedback comments", record.comment)
+
+    def _formatted(self, mark: float | None) -> str:
+        if mark is None:
+            return ""
+        rounded = Decimal(str(mark)).quantize(Decimal(10) ** -self.decimals, ROUND_HALF_UP)
+        return str(rounded).replace(".", self.decimal_point)
