@@ -17,6 +17,7 @@ from weave.story import load
 MAX_WORDS = 90  # of prose on one slide
 MAX_CAPTION_WORDS = 35  # above code
 MAX_CODE_LINES = 16
+IN_A_FOLD = "ancestor::details[not(@open)]"
 LEAD = "div/p[@class='s-lead']"
 
 
@@ -70,6 +71,8 @@ def crowded_slides(deck: str) -> Iterator[str]:
     for slide in _parsed(deck).xpath("//div/section"):
         if (words := sum(len(_text(p, ".").split()) for p in slide.xpath(prose))) > MAX_WORDS:
             yield f"“{_text(slide, 'h2')}” has {words} words: shorten or divide its paragraph"
+        if _text(slide, "h2 | div").endswith(":") and not slide.xpath("div//pre | div//svg"):
+            yield f"“{_text(slide, 'h2')}” ends in a colon: complete its last sentence"
         if code := slide.xpath("div//pre[not(ancestor::*[@class='s-stage'])]"):
             title, words = _text(slide, "h2"), len(_text(slide, LEAD).split())
             if (lines := len(code[0].text_content().splitlines())) > MAX_CODE_LINES:
@@ -81,7 +84,7 @@ def crowded_slides(deck: str) -> Iterator[str]:
 def problems(chapter: str, deck: str) -> Iterator[str]:
     """Compares a chapter's page with its deck, both as HTML."""
     trees = _parsed(chapter), _parsed(deck)
-    for rule in (_outline, _scenes, _bugs, _order):
+    for rule in (_outline, _scenes, _bugs, _go, _order):
         yield from rule(*trees)
 
 
@@ -100,7 +103,8 @@ def _outline(page: Any, deck: Any) -> Iterator[str]:
     if not called or called - shown:
         yield f"lacks etcd's call path {', '.join(sorted(called - shown))}".strip()
     titles = {_text(title, ".") for title in deck.xpath("//h2")}
-    for step in (_text(heading, ".").rstrip("§") for heading in page.xpath("//section[p[2]]/h3")):
+    headings = page.xpath("//section[count(p | details[@open]/div/p) > 1]/h3")
+    for step in (_text(heading, ".").rstrip("§") for heading in headings):
         if step.startswith("Step ") and step not in titles:
             yield f"has no slide for “{step}”: write an on-slide"
     if page.xpath("//*[@id='what-it-does-not-guarantee']") and "limits" not in kinds:
@@ -110,7 +114,7 @@ def _outline(page: Any, deck: Any) -> Iterator[str]:
 
 
 def _scenes(page: Any, deck: Any) -> Iterator[str]:
-    for figure in page.xpath("//figure[raft-scene][not(ancestor::details)]"):
+    for figure in page.xpath(f"//figure[raft-scene][not({IN_A_FOLD})]"):
         name = figure.get("id")
         slides = deck.xpath(f"//section[h2//a[substring-after(@href, '#')='{name}']]")
         end = len(set(figure.xpath(".//@data-seq")))
@@ -137,6 +141,19 @@ def _bugs(page: Any, deck: Any) -> Iterator[str]:
             yield f"“{_text(slide, 'h2')}” does not show the function around the line, or a caption"
         if not slide.xpath(".//del"):
             yield f"“{_text(slide, 'h2')}” omits the line that the bug changes"
+
+
+def _go(page: Any, deck: Any) -> Iterator[str]:
+    listing = "figure[contains(@class, 'x-etcd')]"
+    unfolded = page.xpath(f"//{listing}[not({IN_A_FOLD})]")
+    for figure, shown in zip(unfolded, deck.xpath(f"//{listing}")):
+        slide, name = next(shown.iterancestors("section")), _text(shown, "(.//a)[1]")
+        step = _text(figure, "ancestor::section/h3[starts-with(., 'Step ')]").rstrip("§")
+        earlier = {_text(title, ".") for title in slide.xpath("preceding-sibling::section/h2")}
+        if step and not (step in earlier and _text(slide, "h2").startswith(step)):
+            yield f"the Go of {name} must follow a slide of “{step}”, and have that title"
+        if not _text(slide, LEAD):
+            yield f"the Go of {name} states no point: write an on-slide or a caption"
 
 
 def _order(page: Any, deck: Any) -> Iterator[str]:

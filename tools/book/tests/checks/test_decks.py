@@ -75,3 +75,26 @@ def test_a_translated_deck_needs_the_same_slides(tmp_path, translated, faults):
         (tmp_path / folder).mkdir(parents=True)
         (tmp_path / folder / "log.html").write_text(text, encoding="utf-8")
     assert len(list(decks.translation_problems(tmp_path, "zh"))) == faults
+
+
+def test_a_slide_that_ends_in_a_colon_is_reported():
+    [found] = decks.crowded_slides(DECK.replace("One vote.</p><svg></svg>", "These fields:</p>"))
+    assert "ends in a colon" in found
+
+
+@pytest.mark.parametrize(
+    "title, lead, before, fault",
+    [
+        ("Step 1: Vote In etcd", "It ticks.", "s-limits", ""),
+        ("Step 1: Vote In etcd", "It ticks.", "s-code", "must follow a slide of “Step 1: Vote”"),
+        ("In etcd", "It ticks.", "s-limits", "have that title"),
+        ("Step 1: Vote In etcd", "", "s-limits", "states no point"),
+    ],
+)
+def test_a_go_slide_follows_its_step_and_states_a_point(title, lead, before, fault):
+    go = '<figure class="excerpt x-etcd"><a>raft.go</a></figure>'
+    chapter = CHAPTER.replace("</section>", f"<details open>{go}</details></section>", 1)
+    slide = f'<section><h2>{title}</h2><div><p class="s-lead">{lead}</p>{go}</div></section>'
+    following = f'<section class="{before}"'
+    found = decks.problems(chapter, DECK.replace(following, slide + following))
+    assert [fault in one for one in found] == [True] * bool(fault)

@@ -114,7 +114,9 @@ def _section_slides(section, used):
         elif "map" not in part["ids"]:  # the map is too detailed for a slide
             found += _section_slides(part, used)
     if _step_of(section) is section:  # a step opens with a slide of its own, not with etcd's Go
-        start = next((at for at, one in enumerate(found) if one.title == _title(section)), -1) + 1
+        title = text_of(_title(section))
+        own = (at for at, s in enumerate(found, 1) if not s.is_go and title in text_of(s.title))
+        start = next(own, 0)
         found[:start] = sorted(found[:start], key=lambda one: one.is_go)
     return found
 
