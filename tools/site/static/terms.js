@@ -1,5 +1,5 @@
-// Shows the definition of a glossary term on hover, keyboard focus or tap. A mouse click and Enter
-// still follow the link. bookext/glossary.py writes the definitions.
+// Shows the definition of a glossary term or an invariant on hover, keyboard focus or tap. A mouse
+// click and Enter still follow the link. bookext/glossary.py and invariants.py write the texts.
 // Tested by pages_test/terms.mjs.
 (() => {
   "use strict";
@@ -9,8 +9,8 @@
 
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const entries = new Map(
-    (globalThis.BOOK_DEFINITIONS ?? []).flatMap((entry) =>
-      entry.anchors.map((anchor) => [anchor, entry]),
+    [...(globalThis.BOOK_DEFINITIONS ?? []), ...(globalThis.BOOK_INVARIANTS ?? [])].flatMap(
+      (entry) => entry.anchors.map((anchor) => [anchor, entry]),
     ),
   );
   const popup = Object.assign(document.createElement("div"), {
@@ -34,7 +34,9 @@
     hide();
     shown = term;
     popup.innerHTML = `<b>${headword}</b>${definition}<a href="${term.hash}"></a>`;
-    popup.lastElementChild.textContent = _("Open in the glossary");
+    popup.lastElementChild.textContent = term.hash.startsWith("#inv-")
+      ? _("Go to the invariant")
+      : _("Open in the glossary");
     for (const link of popup.querySelectorAll("a")) {
       link.href = new URL(link.getAttribute("href"), term.href); // relative to the glossary
       link.tabIndex = -1; // Enter on the term leads to the same entry
@@ -84,9 +86,11 @@
     });
   }
 
-  for (const word of document.querySelectorAll("article a > .std-term")) {
-    const entry = entries.get(decodeURIComponent(word.parentElement.hash.slice(1)));
-    if (entry) wire(word.parentElement, entry);
+  for (const link of document.querySelectorAll(
+    "article a:is(:has(> .std-term), [href*='#inv-'])",
+  )) {
+    const entry = entries.get(decodeURIComponent(link.hash.slice(1)));
+    if (entry) wire(link, entry);
   }
   onHover(popup, () => {});
   document.addEventListener("keydown", (event) => {

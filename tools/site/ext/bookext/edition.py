@@ -48,7 +48,7 @@ EDITION_FILES = (
     "language_data.js",
     "translations.js",
     "words.js",
-    glossary.DEFINITIONS,
+    *glossary.SCRIPTS.values(),
     etcd_pane.NOTES,
 )
 # The copy button's script loads them from the edition's _static.

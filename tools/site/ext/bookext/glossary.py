@@ -13,10 +13,12 @@ from docutils import nodes
 from sphinx import addnodes
 from sphinx.application import Sphinx
 
+from bookext import invariants
 from bookext.nodes import raw
 
 PAGE = "docs/glossary"
 DEFINITIONS = "definitions.js"  # a script, because a page opened from the disk cannot fetch JSON
+SCRIPTS = {"std-term": DEFINITIONS, "#inv-": invariants.STATEMENTS}  # by what a page contains
 ENTRY = re.compile(r'(<dt[^>]* id="term-.*?)<dd>(.*?)</dd>', re.DOTALL)
 # Only links to chapters stay links, because an edition may not have the other pages.
 OTHER_LINK = re.compile(r'<a (?![^>]*href="\.\./chapters/)[^>]*>(.*?)</a>', re.DOTALL)
@@ -53,19 +55,22 @@ def definitions(page: str) -> list[dict[str, Any]]:
 def _on_page_context(
     app: Sphinx, pagename: str, templatename: str, context: dict[str, Any], doctree: Any
 ) -> None:
-    """Writes the definitions, and adds the pop-up scripts to each page that uses a term."""
+    """Writes the definitions, and adds the pop-up scripts to each page that needs them."""
     body = context.get("body", "")
     if pagename == PAGE:
         file = Path(app.outdir, "_static", DEFINITIONS)
         file.parent.mkdir(parents=True, exist_ok=True)
         data = json.dumps(definitions(body), ensure_ascii=False)
         file.write_text(f"globalThis.BOOK_DEFINITIONS = {data};\n", encoding="utf-8")
-    if "std-term" in body:
-        app.add_js_file(DEFINITIONS, defer="defer")
+    needed = [script for mark, script in SCRIPTS.items() if mark in body]
+    for script in needed:
+        app.add_js_file(script, defer="defer")
+    if needed:
         app.add_js_file("terms.js", defer="defer")
 
 
 def setup(app: Sphinx) -> None:
+    invariants.setup(app)
     app.add_css_file("reference.css")
     app.connect("doctree-read", _add_bar)
     app.connect("html-page-context", _on_page_context)

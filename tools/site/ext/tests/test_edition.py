@@ -41,6 +41,14 @@ Any two majorities of the same voters share a :term:`voter`.
 
    No: see :ref:`deep`, and :doc:`docs/later`.
 
+.. invariant:: INV-LOG-1
+
+   The log has no gap.
+
+.. in-etcd:: The check
+
+   It keeps :inv:`INV-LOG-1`.
+
 .. glossary::
 
    voter
@@ -59,6 +67,9 @@ CHINESE = {
     "Any two": "同一组:term:`投票者 <voter>`的两个多数派必有交集。",
     "Is half": "一半够吗？",
     "No: see": "不够：见:ref:`deep`和:doc:`docs/later`。",
+    "The log has": "日志没有空洞。",
+    "The check": "检查",
+    "It keeps": "它维持 :inv:`INV-LOG-1`。",
     "voter": "投票者",
     "Who is": "要问的节点。",
     "log": "日志",
@@ -118,6 +129,8 @@ def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, m
     assert '取<em class="dotted">中间</em>的那个。' in page
     assert "<summary>一半够吗？</summary>" in page
     assert re.findall(r'<dt id="term-(\w+)">(\w+)', page) == [("log", "日志"), ("voter", "投票者")]
+    assert "</b> 检查</summary>" in page and 'src="_static/invariants.js' in page
+    assert "日志没有空洞" in (site / "zh/_static/invariants.js").read_text("utf-8")
     index = (site / "zh" / "searchindex.js").read_text("utf-8")
     assert "领导者有五个数字" in index and "docs/later.html" not in index
     # Links to untranslated pages and to static files lead to the English site.
