@@ -12,7 +12,7 @@ const chapters = readdirSync(`${site}/chapters`).filter((name) => name.endsWith(
 const address = (chapter) => pathToFileURL(`${site}/chapters/${chapter}`).href;
 const DOOR = address("front-door.html");
 const HEIGHTS = { 390: 844, 1366: 768, 1440: 900, 1920: 1080 };
-const LINK = "section > p > a[href*='node.go#L']";
+const LINK = ":is(section, .b-in-etcd > div) > p > a[href*='node.go#L']";
 const MARKED = ".pane .is-marked";
 const { browser, check, end } = await drive(wanted);
 

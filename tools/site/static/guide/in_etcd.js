@@ -5,7 +5,7 @@
   "use strict";
 
   const KEY = "raft-step-by-step.in-etcd";
-  const VISIT = `${KEY} ${location.pathname}`; // this tab's state of each block, for Back and reload
+  const VISIT = `${KEY} ${location.pathname}`; // each block's state, for Back and reload
   const TOP_PX = 64; // clears the bar at the top of a narrow window
 
   const { attempt, read, watch } = globalThis.BOOK_PROGRESS;
@@ -65,11 +65,11 @@
     update(place);
   }
 
-  /** Opens a linked section's blocks if it has nothing else, or if the link is about etcd's code. */
+  /** Opens a linked section's blocks if it has nothing else, or if the link is about etcd. */
   function reveal({ hash, search }) {
     const target = document.getElementById(hash.slice(1));
     target?.closest(".b-in-etcd")?.setAttribute("open", "");
-    const section = target?.matches("span:empty") ? target.parentElement : target; // a former anchor
+    const section = target?.matches("span:empty") ? target.parentElement : target; // a label
     if (!section?.matches("section")) return;
     const text = ":scope > :not(h2, h3, h4, section, :empty, .in-etcd-all, .b-in-etcd)";
     if (!section.querySelector(text) || /[?&](in-)?etcd\b/.test(search))
