@@ -5,11 +5,13 @@ import { box, cross, hatched, horizontal, legend, line, small } from "./figure_p
 import { title, vertical, WIDTHS, figureSvg } from "./figure_parts.js";
 import { FormatError, readRows } from "./rows_format.js";
 import { LEADING, block, drawBlock, hasSign, sideBySide, sign } from "./rows_labels.js";
+import { NOTE_LEADING, highlight, paragraph } from "./rows_notes.js";
 import { TINTS, badge, el, num } from "./shapes.js";
 
 const CELL = 42; // the width of a cell with a short text, if the picture has room
 const BADGE = 18;
 const POINTER = 13; // the distance between a row and the text of a pointer
+const FIXED = { wide: 740, labels: 140, cells: 384 }; // the widths in a picture with fixed indexes
 const BOXES = {
   focus: "f-strong",
   good: "f-strong",
@@ -20,12 +22,12 @@ const BOXES = {
 };
 const LINES = { focus: "f-ink", good: "f-ink", bad: "f-lit", absent: "f-dashed" };
 
-function shape({ look, term }, x, y, width, height) {
+function shape({ look, term, changed }, x, y, width, height) {
   const classes = `${BOXES[look] ?? ""} ${term === undefined ? "" : `entry t${term % TINTS}`}`;
   const corner = [x + width - 5, y + 1];
   return [
     look === "filled" ? box(x, y, width, height, "f-blank", 2) : "", // the grey is translucent
-    box(x, y, width, height, classes, 2),
+    box(x, y, width, height, changed && look !== "bad" ? `${classes} f-strong` : classes, 2),
     look === "waiting" ? hatched(x, y, width, height) : "",
     hasSign(look) ? el("circle", "", { cx: corner[0], cy: corner[1], r: 6, class: "f-blank" }) : "",
     sign(...corner, look),
@@ -72,6 +74,10 @@ class Sheet {
     return { ...words, outer: words.width + (label ? 10 : 0) + (state ? BADGE : 0) };
   }
 
+  heightOf(row, cells) {
+    return Math.max(cells, this.labelOf(row).height - 4);
+  }
+
   drawLabel(row, middle, classes = "") {
     const { lines, height } = this.labelOf(row);
     const right = this.left - 9 - (row.state ? BADGE : 0);
@@ -88,7 +94,9 @@ class Sheet {
     const { blocks, height } = sideBySide(targeted, this.width);
     for (const one of blocks) {
       const top = this.y + (isAbove ? height - one.height : 0);
-      this.layers.texts.push(drawBlock(one, one.x, top, classes));
+      const { was } = one.mark;
+      if (was) this.layers.texts.push(highlight(one.x - one.width / 2, top, one.width, one.height));
+      this.layers.texts.push(drawBlock(one, one.x, top, was ? "f-title" : classes));
     }
     this.y += height;
     return blocks;
@@ -158,7 +166,7 @@ class Sheet {
     this.drawNotes([...row.above, ...(isOwnBelow ? [] : own)], true);
 
     const inner = Math.max(LEADING, ...bars.map(({ words }) => words?.height ?? 0));
-    const height = Math.max(inner + 11, this.labelOf(row).height - 4);
+    const height = this.heightOf(row, inner + 11);
     const [top, middle] = [this.y, this.y + height / 2];
     this.drawLabel(row, middle);
     if (!isCells) shapes.push(horizontal(this.x(start) - 4, this.x(end) + 4, middle, "f-faint"));
@@ -260,12 +268,75 @@ class Sheet {
   }
 }
 
+/**
+ * A picture with fixed indexes. Its cells are in the same place whatever its texts are, so that a
+ * reader can compare a series of pictures. On a phone, a row's label and note are above its cells.
+ */
+class FixedSheet extends Sheet {
+  constructor(picture, width) {
+    super(picture, width);
+    this.isNarrow = width < FIXED.wide;
+    const room = this.isNarrow ? width - 6 : FIXED.cells;
+    this.unit = Math.min(room / (picture.end - picture.start), 1.5 * CELL);
+    this.indent = 0;
+    this.left = this.isNarrow ? 3 : FIXED.labels;
+  }
+
+  labelOf({ label, state }) {
+    return block({ text: label }, state ? 90 : FIXED.labels - 10);
+  }
+
+  heightOf(row, cells) {
+    if (row.bars.length) return cells;
+    return this.isNarrow ? 0 : NOTE_LEADING;
+  }
+
+  noteOf({ bars, note }) {
+    const left = bars.length ? this.x(this.picture.end) + 14 : this.left + 4;
+    return { left, ...paragraph(note, this.width - left - 4) };
+  }
+
+  drawLabel(row, middle, classes) {
+    if (this.isNarrow) return;
+    super.drawLabel(row, middle, classes);
+    if (!row.note) return;
+    const { left, height, draw } = this.noteOf(row);
+    this.layers.texts.push(draw(left, middle - height / 2));
+  }
+
+  drawHeading({ label = "", state, note }) {
+    const x = this.left + (state ? BADGE : 0);
+    const { height, draw } = paragraph(
+      note,
+      this.width - 8,
+      x + block({ text: label }, 999).width + 10,
+    );
+    this.layers.texts.push(
+      state ? badge(state, 10, this.y + 9, 5.5) : "",
+      small(x, this.y + 13, label, "f-title f-halo", "start"),
+      draw(this.left, this.y),
+    );
+    this.y += height + 2;
+  }
+
+  drawRow(row, number) {
+    const tallest = Math.max(this.noteOf(row).height, this.labelOf(row).height);
+    const overhang = Math.max(0, tallest - this.heightOf(row, LEADING + 11)) / 2;
+    if (this.isNarrow) this.drawHeading(row);
+    else if (!row.above.length) this.y += overhang;
+    super.drawRow(row, number);
+    this.y += this.isNarrow || row.below.length ? 2 : overhang + 2;
+  }
+}
+
 /** Handles the build's request for a picture; see draw.mjs. */
 export function drawRows({ picture, description }) {
   try {
     const read = readRows(picture);
-    const [wide, narrow] = Object.entries(WIDTHS).map(([layout, width]) =>
-      figureSvg(layout, width, new Sheet(read, width).draw(), description),
+    const Layout = read.isFixed ? FixedSheet : Sheet;
+    const widths = read.isFixed ? { ...WIDTHS, wide: FIXED.wide } : WIDTHS;
+    const [wide, narrow] = Object.entries(widths).map(([layout, width]) =>
+      figureSvg(layout, width, new Layout(read, width).draw(), description),
     );
     return { wide, narrow };
   } catch (error) {

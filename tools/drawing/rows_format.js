@@ -2,14 +2,17 @@
 // on one axis. docs/contributing/pictures.rst describes the format.
 
 import { fromTo } from "./figure_parts.js";
+import { TINTS } from "./shapes.js";
 import { STATES } from "./texts.js";
 
 export class FormatError extends Error {}
 
 const NUMBER = "number";
 const TEXT = "string";
+const MAX_INDEXES = 12; // what a phone has room for
 const oneOf = (...values) => new Set(values);
 const MARK = { text: TEXT, look: oneOf("focus", "good", "bad", "filled", "absent", "waiting") };
+const VALUE = { value: TEXT, was: TEXT };
 // A key that ends in "!" is required.
 const POINT = { ...MARK, "at!": NUMBER };
 const RANGE = { ...MARK, "from!": NUMBER, "to!": NUMBER };
@@ -21,8 +24,8 @@ const ROW = {
   title: TEXT,
   label: TEXT,
   state: oneOf(...STATES),
-  above: [pointOrRange()],
-  below: [pointOrRange()],
+  above: [pointOrRange(VALUE)],
+  below: [pointOrRange(VALUE)],
 };
 const PICTURE = {
   "kind!": oneOf("cells", "lanes"),
@@ -33,9 +36,15 @@ const PICTURE = {
   legend: [{ ...MARK, term: NUMBER }],
 };
 const CELL = (cell) =>
-  [NUMBER, TEXT].find((type) => typeof cell === type) ?? { ...MARK, term: NUMBER, span: NUMBER };
+  [NUMBER, TEXT].find((type) => typeof cell === type) ?? {
+    ...MARK,
+    term: NUMBER,
+    span: NUMBER,
+    changed: "boolean",
+  };
+const CELLS = { from: NUMBER, cells: [CELL], commit: NUMBER, note: [{ text: TEXT, ...VALUE }] };
 const KINDS = {
-  cells: { ...PICTURE, "row!": [{ ...ROW, from: NUMBER, "cells!": [CELL], commit: NUMBER }] },
+  cells: { ...PICTURE, indexes: [NUMBER], "row!": [{ ...ROW, ...CELLS }] },
   lanes: { ...PICTURE, "row!": [{ ...ROW, bars: [{ ...RANGE, term: NUMBER }], events: [POINT] }] },
 };
 
@@ -64,7 +73,7 @@ function validate(value, shape, where) {
 }
 
 /** A cell is a bar that is centred on its index. */
-function barsOfCells({ cells, from = 1 }) {
+function barsOfCells({ cells = [], from = 1 }) {
   let next = from;
   return cells.flatMap((given) => {
     const cell = { number: { term: given }, string: { text: given } }[typeof given] ?? given;
@@ -73,6 +82,22 @@ function barsOfCells({ cells, from = 1 }) {
     if (given === "") return [];
     return { text: String(cell.term ?? ""), ...cell, from: first, to: next - 1 };
   });
+}
+
+/** Adds a value to the text that names it, as in "next 9 → 6". */
+function withValue({ text, ...mark }) {
+  const words = [text, mark.was && `${mark.was} →`, mark.value];
+  return { ...mark, text: words.filter(Boolean).join(" ") };
+}
+
+/** Checks that a picture with fixed `indexes` stays within them, and that its tints differ. */
+function checkFixed([first, last], rows, length) {
+  const count = last - first + 1;
+  expect(count > 0 && count <= MAX_INDEXES, "indexes", `must span 1 to ${MAX_INDEXES} cells`);
+  expect(length === count, "the picture", `must stay within the indexes ${first} to ${last}`);
+  const terms = new Set(rows.flatMap(({ bars }) => bars.flatMap(({ term }) => term ?? [])));
+  const tints = new Set([...terms].map((term) => term % TINTS));
+  expect(tints.size === terms.size, "two terms", `share a tint, which repeats after ${TINTS}`);
 }
 
 /** Returns the picture with `from` and `to` in every mark, and the axis's `start` and `end`. */
@@ -90,12 +115,19 @@ export function readRows(picture) {
       positions.push(from - margin, to + margin);
       return { text: "", ...mark, from, to };
     });
+  const { indexes } = picture;
+  // A pointer beyond the fixed indexes, such as a match of 0, points to their edge.
+  const within = (at) => Math.min(Math.max(at, indexes[0] - half), indexes[1] + half);
+  const pointers = (marks = []) =>
+    placed(marks.map((m) => withValue(indexes && "at" in m ? { ...m, at: within(m.at) } : m)));
+  placed(indexes?.map((at) => ({ at })));
   const rows = picture.row.map((row) => ({
     ...row,
     bars: placed(isCells ? barsOfCells(row) : row.bars),
     events: placed(row.events),
-    above: placed(row.above),
-    below: placed(row.below),
+    above: pointers(row.above),
+    below: pointers(row.below),
+    note: (row.note ?? []).map(withValue),
   }));
   const guides = placed(picture.guides).map((guide) => ({ rows: [1, rows.length], ...guide }));
   const { arrows = [], legend = [], axis = "" } = picture;
@@ -107,8 +139,21 @@ export function readRows(picture) {
   const numbered = (tick) => (typeof tick === NUMBER ? { at: tick, text: String(tick) } : tick);
   let ticks = placed(picture.ticks?.map(numbered));
   const [start, end] = [Math.min(...positions), Math.max(...positions)];
+  if (indexes) checkFixed(indexes, rows, end - start);
+  else expect(!rows.some(({ note }) => note.length), "a note", "needs the key indexes");
   expect(start < end, "the picture", "needs marks at two different positions");
   if (isCells && axis && !picture.ticks)
     ticks = placed(fromTo(Math.ceil(start), Math.floor(end)).map(numbered));
-  return { isCells, axis, ticks, rows, guides, arrows, legend, start, end };
+  return {
+    isCells,
+    isFixed: Boolean(indexes),
+    axis,
+    ticks,
+    rows,
+    guides,
+    arrows,
+    legend,
+    start,
+    end,
+  };
 }

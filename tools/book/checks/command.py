@@ -115,8 +115,8 @@ def _validate(options: Options) -> None:
 
 def _validate_rewrite(chosen: Sequence[Check]) -> None:
     for check in chosen:
-        group = check.name.partition("-")[0]
-        if check.name not in REWRITING and group not in selection.GROUPS:
+        is_grouped = any(map(check.name.startswith, selection.GROUPS.values()))
+        if check.name not in REWRITING and not is_grouped:
             names = ", ".join(f"`{name}`" for name in sorted(REWRITING))
             raise Refusal(
                 f"`{check.name}` has nothing to rewrite",

@@ -15,6 +15,7 @@ from book.checks import (
     pages,
     scenes,
     state_pictures,
+    stories,
     style,
     syllabi,
     weave_commands,
@@ -84,6 +85,7 @@ def _other_checks(story: Story) -> list[Check]:
             for check in per_chapter
         ),
         _warnings(story),
+        *stories.checks(story),
         *evening.checks(),
         *lecture.checks(),
         _test(

@@ -79,19 +79,19 @@ def _trace(programs: Path, name: str, rewrite: bool) -> str:
     return traces.pop()
 
 
-def difference(golden: Path, text: str, rewrite: bool) -> str:
+def difference(golden: Path, text: str, rewrite: bool, remedy: str = REMEDY) -> str:
     """Describes the first line in which a golden file differs from `text`; empty if none does."""
     if rewrite:
         write_if_changed(golden, text)
     if not golden.exists():
-        return f"{in_repository(golden)} is missing; {REMEDY}"
+        return f"{in_repository(golden)} is missing; {remedy}"
     committed = golden.read_text(encoding="utf-8")
     pairs = zip_longest(committed.splitlines(True), text.splitlines(True), fillvalue="")
     for number, (old, new) in enumerate(pairs, 1):
         if old != new:
             return (
                 f"{in_repository(golden)}:{number}: committed `{old.strip()}`, "
-                f"the run prints `{new.strip()}`; {REMEDY}"
+                f"the run prints `{new.strip()}`; {remedy}"
             )
     return ""
 

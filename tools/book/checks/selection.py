@@ -16,6 +16,7 @@ GROUPS = {
     "exercises": ("exercises-",),
     "outputs": ("outputs-", "breaks-"),
     "breaks": ("breaks-",),
+    "stories": ("story-",),
     "tutorial": ("tutorial-",),
 }
 

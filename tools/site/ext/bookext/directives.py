@@ -14,6 +14,7 @@ from book.common.paths import TRACES
 from book.scenes.drawing import PictureError
 from bookext import before, dot, pictures, play, rows, slides
 from bookext.nodes import make, own, raw, summary, words
+from weave.pages import stories
 from weave.pages.words import _, text
 from weave.sphinx_ext import base
 
@@ -245,14 +246,18 @@ class Picture(Boxed):
                 f"picture {name} has no :alt: — say in a sentence or two what it shows"
             )
         path = Path(self.env.srcdir) / "diagrams" / f"{name}.toml"
-        if not path.exists():
+        slug, _slash, moment = name.partition("/")
+        if moment:
+            path = stories.recording_path(Path(self.env.srcdir), slug)
+        elif not path.exists():
             path = path.with_suffix(".dot")
         for file in (path, *path.with_name("rendered").glob(f"{name}.*.svg")):
             self.env.note_dependency(str(file))
         try:
             alt = text(self.options["alt"], f"picture {name}, for those who can't see it")
             ident = self.serial(f"picture-{name}")
-            svg = dot.svg(path, alt, ident) if path.suffix == ".dot" else rows.svg(path, alt)
+            is_graph = path.suffix == ".dot"
+            svg = dot.svg(path, alt, ident) if is_graph else rows.svg(path, alt, moment)
         except (dot.DotError, PictureError) as error:
             raise self.error(str(error)) from None
         caption = make("figcaption", *self.body()) if self.content else None
