@@ -253,6 +253,12 @@ TEST_F(Replication, Story) {
   repair();
   loseAMessage();
   fillTheWindow();
+
+  // Step 6's example of a delayed rejection, which the run does not contain.
+  raft::tracker::Progress progress(6, raft::tracker::Inflights(2), false);
+  progress.maybeUpdate(5);
+  EXPECT_TRUE(progress.maybeDecrTo(5, 2));
+  EXPECT_EQ(progress.next(), 6);
 }
 
 }  // namespace
