@@ -304,6 +304,11 @@ class FixedSheet extends Sheet {
     this.layers.texts.push(draw(left, middle - height / 2));
   }
 
+  drawArrowTexts(number) {
+    super.drawArrowTexts(number);
+    if (this.isNarrow) this.drawHeading(this.picture.rows[number - 1]);
+  }
+
   drawHeading({ label = "", state, note }) {
     const x = this.left + (state ? BADGE : 0);
     const { height, draw } = paragraph(
@@ -322,8 +327,7 @@ class FixedSheet extends Sheet {
   drawRow(row, number) {
     const tallest = Math.max(this.noteOf(row).height, this.labelOf(row).height);
     const overhang = Math.max(0, tallest - this.heightOf(row, LEADING + 11)) / 2;
-    if (this.isNarrow) this.drawHeading(row);
-    else if (!row.above.length) this.y += overhang;
+    if (!this.isNarrow && !row.above.length) this.y += overhang;
     super.drawRow(row, number);
     this.y += this.isNarrow || row.below.length ? 2 : overhang + 2;
   }

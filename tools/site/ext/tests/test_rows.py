@@ -13,6 +13,7 @@ from bookext import rows
 from weave.pages import words
 
 CELLS = 'kind = "cells"\n[[row]]\n'
+FIXED = "indexes = [1, 3]\n" + CELLS
 LANES = 'kind = "lanes"\n[[row]]\n'
 
 
@@ -30,6 +31,18 @@ def test_equal_indexes_line_up_and_equal_terms_share_a_tint(draw):
     first, second, third, below = svg.findall("{*}rect")
     assert below.get("x") == third.get("x") != second.get("x")
     assert below.get("class") == first.get("class") != second.get("class")
+
+
+def test_fixed_indexes_keep_the_cells_in_place(draw):
+    short = draw(FIXED + "cells = [1]")
+    long = draw(FIXED + 'label = "a long label"\ncells = [1, 1, 1]\nabove = [{at = 0, text = "m"}]')
+    assert short.find("{*}rect").get("x") == long.find("{*}rect").get("x")
+
+
+def test_a_note_highlights_only_changed_values(draw):
+    svg = draw(FIXED + 'note = [{text = "a", value = "1"}, {text = "b", value = "3", was = "2"}]')
+    assert {"a 1", "b 2 → 3"} <= {text.text for text in svg.findall("{*}text")}
+    assert [rect.get("class") for rect in svg.findall("{*}rect")] == ["f-changed"]
 
 
 def test_time_is_drawn_to_scale(draw):
@@ -68,6 +81,10 @@ def test_only_texts_are_translated_and_they_stay_text(draw):
         ('kind = "log"', "kind must be one of cells, lanes"),
         (CELLS + "cell = [1]", "row 1 has the unknown key cell"),
         (CELLS + 'cells = [{look = "red"}]', "cells 1, look must be one of"),
+        (FIXED + "cells = [1, 8]", "two terms share a tint"),
+        (FIXED + "cells = [1, 1, 1, 1]", "within the indexes 1 to 3"),
+        (FIXED.replace("3", "13") + "cells = [1]", "1 to 12 cells"),
+        (CELLS + 'cells = [1]\nnote = [{text = "a"}]', "needs the key indexes"),
         (LANES + "bars = [{from = 1}]", "needs the key to"),
         (LANES + "bars = [{from = 2, to = 1}]", "2 to 1 is empty"),
         ("guides = [{at = 1, rows = [1, 2]}]\n" + CELLS + "cells = [1]", "rows 1 to 1"),
@@ -81,6 +98,8 @@ def test_a_wrong_description_names_the_file_and_the_cause(draw, source, cause):
 def test_damaged_descriptions_are_drawn_or_rejected():
     dice = random.Random(1)
     valid = [rows.request(path, "") for path in sorted(ROOT.glob("diagrams/*.toml"))]
+    story = ROOT / "diagrams" / "stories" / "replication.json"
+    valid += 30 * [rows.request(story, "", "repair")]
     damaged = [copy.deepcopy(dice.choice(valid)) for _ in range(300)]
     for request in damaged:
         part = request["picture"]

@@ -1,0 +1,58 @@
+"""A story's recording follows the code that it runs, and a false story is not recorded."""
+
+import json
+
+import pytest
+
+from book.common.refusal import Refusal
+from book.scenes import stories
+from weave.trees.history import History
+
+FILE = "code/raft/twice.cpp"
+CODE = "int twice(int n) {\n  n *= 2;\n  return n;\n}\n"
+STORY = """#include <gtest/gtest.h>
+#include "story.hpp"
+using namespace story;
+int twice(int);
+const Line kIn{.name = "in", .file = "code/raft/twice.cpp", .text = "n *=",
+               .show = "\\"n\\" "
+                       "= {n}", .before = true};
+const Line kOut{.name = "out", .file = "code/raft/twice.cpp", .text = "n *=", .show = "{n}"};
+Row rowOf(Index n) {
+  return {.label = "a", .cells = {{.term = 1}, {.term = n}}, .above = {pointer("next", n)},
+          .note = {fact("same", 0), fact("n", n)}};
+}
+TEST(Small, Story) {
+  Story story(1, 4);
+  story.draw("first", {rowOf(twice(1))});
+  story.draw("second", {rowOf(twice(2))});
+  values(kIn, "earlier", 1);
+  EXPECT_EQ(values(kOut, "last"), "4") << "the claim of the text";
+}
+"""
+
+
+@pytest.fixture
+def record(tmp_path):
+    source = tmp_path / "small.cpp"
+    source.write_text(STORY)
+    history = History()
+    tree = {"code/base/text.hpp": history.text(history.story.last, "code/base/text.hpp")}
+    return lambda code: json.loads(stories.record(source, tree | {FILE: code}, tmp_path / "b"))
+
+
+def test_changes_and_values_are_recorded_until_the_code_contradicts_the_story(record):
+    recording = record(CODE)
+    assert recording["values"]["in"]["cases"] == [["earlier", '"n" = 1']]
+    assert "was" not in json.dumps(recording["pictures"]["first"])
+    [row] = recording["pictures"]["second"]["row"]
+    assert row["cells"] == [{"term": 1}, {"term": 4, "changed": True}]
+    assert [fact.get("was") for fact in row["note"] + row["above"]] == [None, "2", "2"]
+    with pytest.raises(Refusal, match="the claim of the text"):
+        record(CODE.replace("2", "3"))
+
+
+@pytest.mark.parametrize("count", [0, 2])
+def test_a_line_must_occur_once(count):
+    with pytest.raises(Refusal, match=f"{count} lines of {FILE}"):
+        stories.instrumented({FILE: CODE * count}, STORY)
