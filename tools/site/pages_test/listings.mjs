@@ -107,7 +107,7 @@ export async function checkListings({ check, axe, browser, root }) {
   await step("at 390 px, removing the result channel's buffer blocks the loop", async () => {
     await resize(page, 390, 800);
     await page.goto(`${root}chapters/front-door.html`);
-    await it.edit("stepWithWaitOption");
+    await it.edit("Error Node::stepWithWaitOption");
     await it.replace('make(1, "result")', 'make(0, "result")');
     assert.match(await it.run(), /the event loop blocks forever/);
     await it.part(".ex-order svg").first().waitFor();
