@@ -1,10 +1,11 @@
 // Tests what a scene shows before it plays, and that playing it does not shift the page's layout.
 
 const PAGES = { "a recording": "chapters/channels.html", "on the node": "chapters/elections.html" };
+const UNFOLDED = "raft-scene:not(details:not([open]) *)";
 
 /** Collects the visible and the screen-reader content of each scene on a page. */
 const contentsOf = (page) =>
-  page.locator("figure.scene:has(raft-scene)").evaluateAll((figures) =>
+  page.locator(`figure.scene:has(${UNFOLDED})`).evaluateAll((figures) =>
     figures.map((figure) => {
       const seen = (element) =>
         element.getClientRects().length > 0 && getComputedStyle(element).visibility === "visible";
@@ -26,14 +27,14 @@ const contentsOf = (page) =>
     }),
   );
 
-/** Waits until every scene on a page has its player. */
+/** Waits until every unfolded scene on a page has its player. */
 async function startPlayers(page) {
-  const scenes = page.locator("raft-scene");
+  const scenes = page.locator(UNFOLDED);
   for (let i = 0; i < (await scenes.count()); i += 1) {
     await scenes.nth(i).scrollIntoViewIfNeeded();
     await page.waitForFunction(
-      (n) => document.querySelectorAll("raft-scene")[n].matches(".alive"),
-      i,
+      ([selector, n]) => document.querySelectorAll(selector)[n].matches(".alive"),
+      [UNFOLDED, i],
     );
   }
 }
@@ -150,7 +151,7 @@ export async function checkBefore({ check, open, browser, root }) {
           const opened = await open(path, { width });
           await startPlayers(opened.page);
           const moved = [];
-          for (const scene of await opened.page.locator("raft-scene").all())
+          for (const scene of await opened.page.locator(UNFOLDED).all())
             moved.push(await movedBy(scene));
           await opened.close();
           return Math.max(...moved) <= 2 ? "" : `by ${moved.join(", ")} px`;

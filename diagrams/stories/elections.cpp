@@ -1,0 +1,193 @@
+// The story of the chapter "Leader election". The expectations are the claims of its
+// text.
+#include "cluster.hpp"
+
+namespace story {
+namespace {
+
+const Line kEnter{.name = "enter",
+                  .file = "code/raft/raft.cpp",
+                  .text = "becomeFollower(m.term, lead);",
+                  .show = "term_ = {term_}, vote_ = {vote_}, lead = {lead}"};
+const Line kAvailable{
+    .name = "available",
+    .file = "code/raft/raft_election.cpp",
+    .text = "return vote_ == candidate",
+    .show = "candidate = {candidate}, vote_ = {vote_}, lead() = {lead()}",
+    .before = true};
+
+// With this seed, nodes 1 and 2 draw the same first timeout.
+raft::Config configOf(NodeId id) {
+  return {.id = id, .seed = 1858173};
+}
+
+Fact nodeFact(const std::string& name, NodeId id) {
+  return fact(name, id == raft::kNone ? "none" : text(id));
+}
+
+Row explained(const Message& m) {
+  const Row row = messageRow(m).with({fact("term", m.term)});
+  if (m.type == MsgVote)
+    return row.with({fact("last entry", entryId(m.index, m.logTerm))});
+  if (m.type == MsgVoteResp) return row.with({{m.reject ? "rejected" : "granted"}});
+  return row;
+}
+
+struct Elections : testing::Test, Cluster<> {
+  Story story{1, 3};
+
+  Row node(NodeId id) {
+    Row result = row(id);
+    result.commit.reset();
+    return result.with({nodeFact("voted for", (*this)[id].vote()),
+                        nodeFact("known leader", (*this)[id].lead())});
+  }
+
+  Row disk(NodeId id) {
+    const auto saved = nodes.at(id).storage->initialState().hardState;
+    return {.label = text("disk of node ", id),
+            .note = {fact("term", saved.term), nodeFact("voted for", saved.vote)}};
+  }
+
+  Index timeout(NodeId id) { return (*this)[id].randomizedElectionTimeout(); }
+  std::string timeouts() { return text(timeout(1), " ", timeout(2), " ", timeout(3)); }
+
+  void tickAll(Index ticks) {
+    for (auto& [id, machine] : nodes) {
+      for (Index i = 0; i < ticks; ++i) machine.raft.tick();
+      write(id);
+    }
+  }
+
+  // Node 3 has sent its last heartbeat as the leader of term 4, and has restarted.
+  void start() {
+    nodes.clear();
+    for (const NodeId id : {1, 2, 3}) {
+      add(configOf(id), {1, 2, 3}, {1, 1, 4}, {.term = 4, .vote = 3, .commit = 3});
+      if (id != 3) deliver({.type = MsgHeartbeat, .to = id, .from = 3, .term = 4});
+    }
+    network.clear();
+  }
+
+  void timeOut() {
+    story.draw("start", {node(1), node(2), node(3)});
+    EXPECT_EQ(timeouts(), "12 12 17");
+    const Index first = 8, elapsed = 11;
+    tickAll(elapsed);
+    EXPECT_TRUE(network.empty());
+    std::vector<Row> timers;
+    for (const NodeId id : {1, 2, 3}) {
+      timers.push_back({.label = text("node ", id),
+                        .state = roleOf((*this)[id]),
+                        .from = first,
+                        .above = {pointer("timeout", timeout(id))}});
+      for (Index tick = first; tick <= timeout(id); ++tick) {
+        timers.back().cells.push_back({.look = tick <= elapsed ? "filled" : "absent"});
+      }
+    }
+    Story(first, 19, "tick")
+        .draw("timers", timers, {.legend = {{.text = "elapsed", .look = "filled"}}});
+    tickAll(1);
+  }
+
+  // Returns node 3's vote for node 1, which the network does not deliver.
+  Message vote() {
+    const Message first = take(1, 3), second = take(2, 3);
+    story.draw("campaign",
+               {node(1), explained(first), node(2), explained(second), node(3)});
+    deliver(first);
+    EXPECT_EQ(values(kEnter, "node 3"), "term_ = 5, vote_ = 0, lead = 0");
+    values(kAvailable, "first request");
+    deliver(second);
+    values(kAvailable, "second request");
+    const Message granted = take(3, 1), rejected = network.back();
+    EXPECT_FALSE(granted.reject);
+    EXPECT_TRUE(rejected.reject);
+    story.draw("vote", {explained(first), node(3), explained(granted), explained(second),
+                        explained(rejected)});
+    return granted;
+  }
+
+  // Delivers a response, and returns the candidate's tally. The votes are copied first,
+  // because a decision destroys them.
+  Row count(NodeId voter, NodeId candidate) {
+    const raft::Raft& raft = (*this)[candidate];
+    auto votes = std::get<raft::Candidate>(raft.role()).votes;
+    votes.record(voter, !deliver(voter, candidate).reject);
+    Row result{.label = text("node ", candidate), .state = roleOf(raft), .isEvent = true};
+    result.cells.assign(3, {.text = "?", .look = "absent"});
+    for (const auto& [id, granted] : votes.answers()) {
+      result.cells[id - 1] = {.text = granted ? "yes" : "no",
+                              .look = granted ? "filled" : ""};
+    }
+    return result.with({fact("", toString(raft.tracker().tally(votes).result)),
+                        fact("", result.state), nodeFact("voted for", raft.vote())});
+  }
+
+  void decide(const Message& delayed) {
+    deliver(2, 1);
+    deliver(1, 2);
+    deliver(3, 2);
+    const Row pending = count(2, 1), lost = count(1, 2);
+    EXPECT_EQ(pending.state, "candidate");
+    EXPECT_EQ(lost.state, "follower");
+    EXPECT_EQ((*this)[2].vote(), 2);
+    EXPECT_EQ(timeouts(), "14 18 16");
+    tickAll(14);
+    deliver(delayed);
+    EXPECT_EQ(roleOf((*this)[1]), "candidate") << "a vote from term 5 must not count";
+    deliver(1, 2);
+    deliver(1, 3);
+    const Row won = count(2, 1);
+    EXPECT_EQ(won.state, "leader");
+    EXPECT_EQ((*this)[1].term(), 6);
+    Story(1, 3, "voter")
+        .draw("count", {pending.under("Term 5"), lost, won.under("Term 6")});
+  }
+
+  void lead() {
+    story.startFrom({node(1), node(2), node(3)});
+    story.draw("heartbeat", {node(1), explained(deliver(1, 2)), node(2),
+                             explained(deliver(1, 3)), node(3)});
+    for (int i = 0; i < 20; ++i) {
+      tickAll(1);
+      settle();
+    }
+    EXPECT_EQ((*this)[3].term(), 6);
+  }
+
+  // Branches from the moment at which node 1's first request reaches node 3.
+  void crashTheVoter() {
+    start();
+    tickAll(12);
+    story.startFrom({node(3), disk(3)});
+    step(take(1, 3));
+    EXPECT_TRUE((*this)[3].msgs().empty());
+    const Message response = (*this)[3].msgsAfterAppend().at(0);
+    std::vector<Row> rows = {node(3).under("When step returns"), disk(3),
+                             explained(response).with({{"waits"}})};
+    write(3);
+    rows.push_back(node(3).under("After the write"));
+    rows.push_back(disk(3));
+    rows.push_back(explained(deliver(3, 1)).with({{"sent"}}));
+    story.draw("save", rows);
+    EXPECT_EQ(roleOf((*this)[1]), "leader");
+
+    nodes.at(3).restart(configOf(3));
+    const Message request = deliver(2, 3), rejection = take(3, 2);
+    EXPECT_TRUE(rejection.reject);
+    story.draw("restart", {node(1), explained(request), node(3).with({{"restarted"}}),
+                           disk(3), explained(rejection)});
+  }
+};
+
+TEST_F(Elections, Story) {
+  start();
+  timeOut();
+  decide(vote());
+  lead();
+  crashTheVoter();
+}
+
+}  // namespace
+}  // namespace story
