@@ -1,0 +1,160 @@
+// The story of the chapter "The commit index". The expectations are the claims of its
+// text.
+#include "cluster.hpp"
+
+namespace story {
+namespace {
+
+const Line kRule{.name = "rule",
+                 .file = "code/raft/raft_commit.cpp",
+                 .text = "return raftLog_.maybeCommit",
+                 .show =
+                     "candidate = {candidate}, term(candidate) = "
+                     "{*raftLog_.term(candidate)}, term_ = {term_}",
+                 .before = true};
+const Line kBump{.name = "bump",
+                 .file = "code/raft/tracker/progress.cpp",
+                 .text = "return commit > sentCommit_",
+                 .show = "{commit} > {sentCommit_} && {sentCommit_} < {next_} - 1",
+                 .before = true};
+
+Row explained(const Message& m) {
+  Row row = messageRow(m);
+  if (m.type == MsgAppResp) return row.with({fact("acknowledges", m.index)});
+  EXPECT_TRUE(m.entries.empty());
+  row.cells.clear();
+  return row.with({{"no entries"}, fact("commit", m.commit)});
+}
+
+struct WhatIsCommitted : testing::Test, Cluster<> {
+  Story story{1, 9};
+
+  const raft::tracker::Progress& of(NodeId id) {
+    return (*this)[1].tracker().progress.at(id);
+  }
+  std::string matches() {
+    return text(of(1).match(), " ", of(2).match(), " ", of(3).match());
+  }
+  Index committed(NodeId id) { return (*this)[id].raftLog().committed(); }
+
+  Row node(NodeId id) {
+    Row result = row(id);
+    result.note = {fact("commit", committed(id))};
+    return result;
+  }
+
+  // Returns node 1's log, with its match indexes and the index that a majority has.
+  Row leader() {
+    Row result = node(1);
+    const auto match = [this](NodeId id) { return of(id).match(); };
+    for (const NodeId id : {1, 2, 3}) {
+      result.note.push_back(fact(text("match[", id, "]"), match(id)));
+    }
+    result.above = {
+        pointer("majority", (*this)[1].tracker().config.voters.committedIndex(match))};
+    return result;
+  }
+
+  // Node 1 wins term 4 while node 3 is partitioned, and finds the end of node 2's log.
+  void elect() {
+    nodes.clear();
+    network.clear();
+    raft::Config config{.id = 1};
+    config.maxSizePerMsg = 1;
+    config.maxInflightMsgs = 1;
+    const raft::HardState saved{.term = 3, .commit = 6};
+    add(config, {1, 2, 3}, {1, 1, 1, 1, 1, 1, 2}, saved);
+    add({.id = 2}, {1, 2, 3}, {1, 1, 1, 1, 1, 1}, saved);
+    add({.id = 3}, {1, 2, 3}, {1, 1, 1, 1, 1, 1, 3}, saved);
+    local(1, MsgHup);
+    take(1, 3);
+    roundTrip(1, 2);
+    take(1, 3);
+    EXPECT_TRUE(roundTrip(1, 2).reject);
+  }
+
+  void commitTheOldEntry() {
+    story.startFrom({leader(), node(2)});
+    const Row rival = node(3).with({{"partitioned"}});
+    const Message old = roundTrip(1, 2);
+    values(kRule, "node 1");
+    EXPECT_EQ(matches(), "8 7 0");
+    EXPECT_EQ(committed(1), 6);
+    story.draw("old", {leader(), node(2), explained(old), rival},
+               {.guides = {{.from = old.index,
+                            .to = old.index,
+                            .text = "earlier term",
+                            .rows = {1, 2}}}});
+
+    const Message own = roundTrip(1, 2);
+    EXPECT_EQ(committed(1), 8);
+    EXPECT_FALSE((*this)[2].raftLog().isUpToDate((*this)[3].raftLog().lastEntryId()));
+    story.draw("no-op", {leader(), node(2), explained(own), rival},
+               {.guides = {{.from = own.index,
+                            .to = own.index,
+                            .text = "leader's term",
+                            .look = "good",
+                            .rows = {1, 2}}}});
+
+    local(1, MsgBeat);
+    EXPECT_EQ(deliver(1, 3).commit, 0);
+    settle();
+    EXPECT_EQ(matches(), "8 8 8");
+  }
+
+  // The leader sends entry 9 while its own disk is still writing.
+  void waitForTheDisk() {
+    story.startFrom({leader(), node(2), node(3)});
+    propose(1);
+    network = std::exchange((*this)[1].msgs(), {});
+    deliver(1, 2);
+    const Message response = take(2, 1);
+    step(response);
+    EXPECT_EQ(values(kBump, "node 2, in step 3"), "8 > 8 && 8 < 10 - 1");
+    EXPECT_TRUE((*this)[1].msgs().empty());
+    EXPECT_EQ(matches(), "8 9 8");
+    EXPECT_EQ(committed(1), 8);
+    const Row own = explained((*this)[1].msgsAfterAppend().at(0));
+    story.draw("unsaved",
+               {leader(), own.with({{"waits for the disk"}}), node(2),
+                explained(response), node(3)},
+               {.legend = {{.text = "not yet on disk", .look = "waiting"}}});
+  }
+
+  void notifyTheFollowers() {
+    write(1);
+    EXPECT_EQ(matches(), "9 9 8");
+    EXPECT_TRUE(of(3).isPaused());
+    story.draw("broadcast", {leader(), explained(deliver(1, 2)), node(2), node(3)});
+    EXPECT_EQ(committed(2), 9);
+
+    EXPECT_EQ(deliver(1, 3).commit, 8);
+    EXPECT_THROW(take(1, 3), std::logic_error) << "the broadcast must skip node 3";
+    const Message late = deliver(3, 1);
+    EXPECT_EQ(values(kBump, "node 3"), "9 > 8 && 8 < 10 - 1");
+    story.draw("late", {leader(), explained(late), explained(deliver(1, 3)), node(3)});
+    EXPECT_EQ(committed(3), 9);
+  }
+
+  // Branches from step 1: node 1 fails while only the old entry is on a majority.
+  void loseTheOldEntry() {
+    elect();
+    roundTrip(1, 2);
+    for (int attempt = 0; attempt < 2; ++attempt) {
+      local(3, MsgHup);
+      settle({1});
+    }
+    EXPECT_EQ(*(*this)[2].raftLog().term(7), 3);
+  }
+};
+
+TEST_F(WhatIsCommitted, Story) {
+  elect();
+  commitTheOldEntry();
+  waitForTheDisk();
+  notifyTheFollowers();
+  loseTheOldEntry();
+}
+
+}  // namespace
+}  // namespace story
