@@ -28,8 +28,8 @@ const Line kReport{.name = "report",
                    .text = "const std::optional<Term> term",
                    .show = "id = {id.index}/t{id.term}, term = {*term}"};
 
-const Cell kWriting{.text = "being written", .look = "waiting"};
-const Cell kHidden{.text = "stale, and hidden by offset", .look = "absent"};
+const Cell kUnstable{.text = "in the unstable log", .look = "waiting"};
+const Cell kHidden{.text = "hidden by offset", .look = "absent"};
 
 std::string named(EntryId id) {
   return entryId(id.index, id.term);
@@ -54,7 +54,7 @@ Row unstable(const RaftLog& log) {
   const Index offset = log.unstable().offset();
   const Index next = log.unstable().offsetInProgress();
   Row row = entriesRow("unstable log", *log.entries(offset, raft::kNoLimit));
-  for (Index i = offset; i < next; ++i) row.cells.at(i - offset).look = kWriting.look;
+  for (Cell& cell : row.cells) cell.look = kUnstable.look;
   row.above = {pointer("offset", offset)};
   row.below = {pointer("offsetInProgress", next)};
   return row;
@@ -62,8 +62,8 @@ Row unstable(const RaftLog& log) {
 
 struct Log : testing::Test {
   Story story{1, 7};
-  std::shared_ptr<TestStorage> disk = restarted();
-  RaftLog log{disk, raft::silent(), 70};
+  std::shared_ptr<TestStorage> stored = restarted();
+  RaftLog log{stored, raft::silent(), 70};
   RaftLog leader{std::make_shared<TestStorage>(), raft::silent(), raft::kNoLimit};
   Entries writing;
 
@@ -75,17 +75,11 @@ struct Log : testing::Test {
   }
 
   Row storage() const {
-    const Index end = disk->lastIndex() + 1;
-    Row row = entriesRow("storage", *disk->entries(1, end, raft::kNoLimit));
+    const Index end = stored->lastIndex() + 1;
+    Row row = entriesRow("storage", *stored->entries(1, end, raft::kNoLimit));
     for (Index i = log.unstable().offset(); i < end; ++i) {
       row.cells.at(i - 1).look = kHidden.look;
     }
-    return row;
-  }
-
-  Row write(const std::string& label) const {
-    Row row = entriesRow(label, writing);
-    for (Cell& cell : row.cells) cell.look = kWriting.look;
     return row;
   }
 
@@ -94,8 +88,7 @@ struct Log : testing::Test {
     log.acceptUnstable();
   }
 
-  void finishWrite(const std::string& label) {
-    disk->append(writing);
+  void advance(const std::string& label) {
     log.stableTo(raft::entryId(writing.back()));
     values(kReport, label);
   }
@@ -113,10 +106,8 @@ struct Log : testing::Test {
     log.commitTo(2);
     log.appliedTo(2, 0);
     log.maybeAppend({2, log.lastEntryId(), sized(raft::entriesAt(4, {2, 2}), 10)}, 2);
-    startWrite();
-    EXPECT_EQ(log.unstable().offsetInProgress(), 6);
-    story.draw("start", {unstable(log), storage(), write("first write")},
-               {.legend = {kWriting}});
+    EXPECT_EQ(log.unstable().offsetInProgress(), 4);
+    story.draw("start", {unstable(log), storage()}, {.legend = {kUnstable}});
     EXPECT_EQ(log.slice(1, 5, 50)->size(), 2);
     values(kRead, "entries 1 to 4, at most 50 bytes");
   }
@@ -143,11 +134,22 @@ struct Log : testing::Test {
                             .rows = {1, 2}}}});
   }
 
+  // The rejection shares a Ready with entries 4 and 5, and leaves after their write.
+  void sendTheRejection() {
+    startWrite();
+    stored->append(writing);
+    EXPECT_EQ(log.unstable().offset(), 4);
+    EXPECT_EQ(log.unstable().offsetInProgress(), 6);
+    story.draw("sent", {unstable(log), storage(), entriesRow("first write", writing)},
+               {.legend = {kUnstable, kHidden}});
+  }
+
   // Appends one entry to a copy of the follower's log, and checks `offsetInProgress`.
   Row branch(EntryId id, Index expected) const {
     RaftLog copy = log;
     copy.append(raft::entriesAt(id.index, {id.term}));
     EXPECT_EQ(copy.unstable().offsetInProgress(), expected);
+    EXPECT_EQ(copy.lastIndex(), id.index);
     return unstable(copy);
   }
 
@@ -168,27 +170,31 @@ struct Log : testing::Test {
                             .text = "first conflict",
                             .rows = {1, 2}}}});
 
+    branch({.term = 2, .index = 6}, 6);
+    branch({.term = 3, .index = 3}, 3);
     story.draw("middle",
-               {branch({.term = 3, .index = 5}, 5), storage(), write("first write")},
-               {.legend = {kWriting}});
+               {branch({.term = 5, .index = 5}, 5), storage(),
+                entriesRow("first write", writing)},
+               {.legend = {kUnstable, kHidden}});
     story.startFrom({unstable(log), storage()});
     EXPECT_EQ(log.maybeAppend(append, 2), 5);
     values(kPlace, "the position of entry 3 in the message");
     EXPECT_EQ(log.unstable().offset(), 3);
     EXPECT_EQ(log.unstable().offsetInProgress(), 3);
-    story.draw("replace", {unstable(log), storage(), write("first write")},
-               {.legend = {kWriting, kHidden}});
+    story.draw("replace", {unstable(log), storage(), entriesRow("first write", writing)},
+               {.legend = {kUnstable, kHidden}});
   }
 
-  void writeTwice() {
-    finishWrite("first write");
+  void writeAgain() {
+    advance("first report");
     ASSERT_EQ(log.unstable().offset(), 3);
-    EXPECT_EQ(*disk->term(5), 2);
+    EXPECT_EQ(*stored->term(5), 2);
     startWrite();
     EXPECT_EQ(log.unstable().offsetInProgress(), 6);
-    story.draw("write", {unstable(log), storage(), write("second write")},
-               {.legend = {kWriting, kHidden}});
-    finishWrite("second write");
+    story.draw("write", {unstable(log), storage(), entriesRow("second write", writing)},
+               {.legend = {kUnstable, kHidden}});
+    stored->append(writing);
+    advance("second report");
     EXPECT_EQ(log.unstable().offset(), 6);
     story.draw("stable", {unstable(log).with({{"empty"}}), storage()});
 
@@ -230,8 +236,9 @@ struct Log : testing::Test {
 TEST_F(Log, Story) {
   startAndRead();
   reject();
+  sendTheRejection();
   replace();
-  writeTwice();
+  writeAgain();
   apply();
 }
 
