@@ -40,8 +40,9 @@ struct OneReady : testing::Test, Cluster<Node> {
 
   Row follower() {
     Row result = logRow(node(2).raft);
-    result.note = {fact("term", node(2).raw.term()), fact("applying", log(2).applying()),
-                   fact("applied", log(2).applied())};
+    result.note = {fact("term", node(2).raw.term()),
+                   fact("applying index", log(2).applying()),
+                   fact("applied index", log(2).applied())};
     return result;
   }
 
@@ -55,6 +56,7 @@ struct OneReady : testing::Test, Cluster<Node> {
   // Commits eleven entries, and returns the leader's accepted Ready for entry 12.
   Ready proposeEntry12() {
     nodes.clear();
+    network.clear();
     for (const NodeId id : {1, 2, 3}) add({.id = id}, {1, 2, 3});
     local(1, MsgHup);
     for (Index index = 2; index <= 11; ++index) {
@@ -121,28 +123,86 @@ struct OneReady : testing::Test, Cluster<Node> {
     settle();
   }
 
-  // Branches before the leader's write, which a crash prevents.
+  // Branches before node 3 receives entry 12.
   void changeTheTerm() {
-    proposeEntry12();
+    const Ready proposal = proposeEntry12();
+    node(1).save(proposal);
     step(take(1, 2));
     take(1, 3);
-    const Ready rd = node(2).raw.ready();
+    RawNode& raw = node(2).raw;
+    const Ready first = raw.ready();
     story.startFrom({follower(), waiting(), disk()});
-    node(1).restart();
     local(3, MsgHup);
-    take(3, 2);
-    roundTrip(3, 1);
     step(take(3, 2));
-    node(2).save(rd);
-    EXPECT_EQ(*log(2).term(12), 2);
-    EXPECT_EQ(*node(2).storage->term(12), 1);
+    node(2).save(first);
     story.draw("stale", {follower(), waiting(), disk()}, kLegend);
-    node(2).raw.advance(rd);
+    const Row ignored = waiting();
+    raw.advance(first);
+    story.startFrom({follower(), ignored});
     EXPECT_EQ(log(2).unstable().offset(), 12);
-    write(2);
-    EXPECT_EQ(*node(2).storage->term(12), 2);
+
+    const Ready second = raw.ready();
+    EXPECT_TRUE(second.entries.empty());
+    EXPECT_TRUE(second.messages.at(0).reject);
+    ASSERT_EQ(stepsOnAdvanceOf(raw).size(), 1);
+    EXPECT_EQ(stepsOnAdvanceOf(raw)[0].term, 2);
+    EXPECT_EQ(stepsOnAdvanceOf(raw)[0].logTerm, 1);
+    const Row report = waiting().under("The next Ready is accepted");
+    node(2).save(second);
+    raw.advance(second);
     EXPECT_EQ(log(2).unstable().offset(), 13);
-    settle();
+    story.draw("renewed", {report, follower().under("After its advance")});
+  }
+
+  // Continues that branch with the vote that step 2's deliberate bug loses.
+  void voteInAKnownTerm() {
+    node(1).restart();
+    local(1, MsgHup);
+    deliver(1, 2);
+    EXPECT_FALSE(take(2, 1).reject);
+    node(2).restart();
+    EXPECT_EQ(node(2).raft.hardState(),
+              (raft::HardState{.term = 2, .vote = 1, .commit = 11}));
+  }
+
+  // Step 4's deliberate bug would put both jobs into the first Ready.
+  void proposeOnASingleNode() {
+    nodes.clear();
+    add({.id = 1}, {1});
+    local(1, MsgHup);
+    for (Index index = 2; index <= 11; ++index) propose(1);
+    write(1);
+    propose(1);
+    const Ready first = node(1).process();
+    EXPECT_EQ(first.entries.at(0).index, 12);
+    EXPECT_TRUE(first.committedEntries.empty());
+    EXPECT_EQ(node(1).process().committedEntries, first.entries);
+  }
+
+  void bootstrap() {
+    Node fresh({.id = 2}, raft::test::disk({}));
+    fresh.raw.bootstrap({{.id = 1}, {.id = 2}, {.id = 3}});
+    const Ready rd = fresh.raw.readyWithoutAccept();
+    EXPECT_EQ(rd.hardState, (raft::HardState{.term = 1, .commit = 3}));
+    EXPECT_EQ(rd.entries.size(), 3);
+    EXPECT_EQ(rd.committedEntries, rd.entries);
+    story.startFrom({});
+    story.draw("bootstrap",
+               {logRow(fresh.raft), diskRow("disk", *fresh.storage).with({{"empty"}}),
+                readyRow("first Ready", rd)
+                    .with({fact("hardState.commit", rd.hardState->commit)})},
+               kLegend);
+  }
+
+  void restartWithAnAppliedIndex() {
+    node(2).config.applied = 8;
+    node(2).restart();
+    Row saved = disk();
+    saved.above = {pointer("Config::applied", log(2).applied())};
+    const Ready rd = node(2).process();
+    EXPECT_EQ(rd.committedEntries.at(0).index, 9);
+    EXPECT_EQ(log(2).applied(), 12);
+    story.draw("restart", {saved, readyRow("first Ready", rd)});
   }
 
   void restartWithSmallPages() {
@@ -171,16 +231,12 @@ struct OneReady : testing::Test, Cluster<Node> {
 TEST_F(OneReady, Story) {
   advanceTheLeader();
   processOnTheFollower();
-  changeTheTerm();
   restartWithSmallPages();
-
-  // Step 7's new cluster.
-  Node fresh({.id = 2}, raft::test::disk({}));
-  fresh.raw.bootstrap({{.id = 1}, {.id = 2}, {.id = 3}});
-  const Ready first = fresh.process();
-  EXPECT_EQ(first.hardState, (raft::HardState{.term = 1, .commit = 3}));
-  EXPECT_EQ(first.entries.size(), 3);
-  EXPECT_EQ(first.committedEntries, first.entries);
+  restartWithAnAppliedIndex();
+  changeTheTerm();
+  voteInAKnownTerm();
+  proposeOnASingleNode();
+  bootstrap();
 }
 
 }  // namespace
