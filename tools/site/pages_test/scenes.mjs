@@ -177,6 +177,13 @@ async function checkRecordings({ check, open, axe, sideways, browser, root }) {
       .join("; ");
   });
 
+  await check("player: a shared link opens the fold around its scene", async () => {
+    const opened = await open("chapters/elections.html#play=lost_vote&at=8");
+    await opened.page.waitForSelector("details[open] raft-scene[name=lost_vote] .play-node");
+    await opened.close();
+    return opened.complaints.join("; ");
+  });
+
   await check("player: a recording shows its nodes, and a link leads to an event", async () => {
     const opened = await open(`${NODES}#play=figure_8_overwritten&at=16`);
     await opened.page.waitForSelector(".play-node");

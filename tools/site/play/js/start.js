@@ -38,6 +38,8 @@ class RaftScene extends HTMLElement {
       location.replace(`../${addressOf("docs/break-it")}${location.hash}`);
       return;
     }
+    const fold = this.closest("details");
+    if (fold) fold.open = true;
     const player = await this.player();
     player?.restore(asked);
     this.scrollIntoView();
