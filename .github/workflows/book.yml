@@ -54,7 +54,7 @@ jobs:
       matrix:
         include:
           - name: exercises
-            checks: --only exercises --only breaks --only grading
+            checks: --only exercises --only outputs --only breaks --only grading
           - name: safety
             checks: >-
               --only asan --only tsan --only optimised-build --only simulation --only power-cuts

@@ -15,7 +15,7 @@ from weave.files import write_if_changed
 EXPECTED = ROOT / ".ci" / "costs.json"
 MEASURED = BUILD / "test" / "seconds.json"
 # Seconds assumed for a check without a recorded cost, by the first word of its name.
-DEFAULTS = {"stage": 90, "exercises": 40, "outputs": 10, "breaks": 20}
+DEFAULTS = {"stage": 90, "exercises": 40, "outputs": 10, "breaks": 20, "story": 20}
 DEFAULT = 60
 
 

@@ -222,7 +222,6 @@ def _of_chapter(story: Story, chapter: Chapter) -> list[Check]:
             partial(weave_commands.run_directives, kind, slug),
             TREE + WEAVE + ("chapters", "exercises", "tools", "book"),
             counts=partial(weave_commands.directive_inputs, kind, slug),
-            depth=Depth.DEEP if kind == "run" else Depth.ALL,
             quick=kind == "run",
         )
         for prefix, kind, what in (

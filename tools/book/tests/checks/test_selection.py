@@ -42,7 +42,7 @@ def test_groups_cover_every_chapter_that_has_their_subject():
     for prefix, directive in (("outputs", ".. run::"), ("breaks", ".. break-it::")):
         slugs = [c.slug for c in STORY.chapters if directive in (STORY.root / c.page).read_text()]
         assert slugs and {f"{prefix}-{slug}" for slug in slugs} <= named("outputs")
-    assert named("chapter-log") == {"stage-LOG", "outputs-log", "breaks-log", "exercises-log"}
+    assert named("chapter-log") == {"stage-LOG", "story-log", "outputs-log", "breaks-log", "exercises-log"}
 
 
 def test_an_unknown_name_gets_a_suggestion():
@@ -64,7 +64,7 @@ def test_what_every_ci_run_proves():
     assert {"cluster", "complete-site", *LINTERS} <= second
     assert {"weave-tests", "site-tests", "command-tests", "worksheet"} <= second
     assert {"exploration", "conformance", "failure-page"} <= second
-    assert named("outputs") - named("breaks") <= first | second
+    assert "story-replication" in named("stories") <= second
     assert {f"stage-{name}" for name in STORY.names} <= first | second and not first & second
     assert set(deep.left_out) == NAMES - first - second
     for names in (first, first | second):

@@ -16,7 +16,7 @@ def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
     checks = registry.checks()
     workflow = (ROOT / ".github" / "workflows" / "book.yml").read_text(encoding="utf-8")
     names = set(selection.by_name(checks, re.findall(r"--only (\S+)", workflow)).reasons)
-    assert {"exercises-log", "breaks-log", "grading"} <= names
+    assert {"exercises-log", "outputs-log", "breaks-log", "grading"} <= names
     assert {"asan", "tsan", "simulation", "power-cuts"} <= names
     # The checks of a chapter build their stage themselves.
     assert all(set(c.needs) <= names for c in checks if c.name in names and not c.chapter)
