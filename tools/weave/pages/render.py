@@ -115,7 +115,9 @@ def code(excerpt: Excerpt, history: History) -> str:
     logs |= {call[0]: " x-log" for call in excerpt.logs}
     html: list[str] = []
     for n, row in enumerate(rows):
-        is_far = row.kind == KEPT and n not in near and row not in excerpt.values and not excerpt.cuts
+        is_far = (
+            row.kind == KEPT and n not in near and row not in excerpt.values and not excerpt.cuts
+        )
         classes = logs.get(row, "") + (" x-far" if is_far else "")
         if html[-1:] == [PROSE] and not row.text.strip():
             classes += " x-blank"  # only Copy needs it

@@ -42,7 +42,13 @@ def test_groups_cover_every_chapter_that_has_their_subject():
     for prefix, directive in (("outputs", ".. run::"), ("breaks", ".. break-it::")):
         slugs = [c.slug for c in STORY.chapters if directive in (STORY.root / c.page).read_text()]
         assert slugs and {f"{prefix}-{slug}" for slug in slugs} <= named("outputs")
-    assert named("chapter-log") == {"stage-LOG", "story-log", "outputs-log", "breaks-log", "exercises-log"}
+    assert named("chapter-log") == {
+        "stage-LOG",
+        "story-log",
+        "outputs-log",
+        "breaks-log",
+        "exercises-log",
+    }
 
 
 def test_an_unknown_name_gets_a_suggestion():
