@@ -68,10 +68,10 @@ struct ChangingManyAtOnce : testing::Test, Members {
 
   void leave() {
     const Row proposed = leader(1, kFirst).under("Entry 12 is applied: propose");
-    EXPECT_EQ(values(kLeave, "proposes"), "applied() = 12, pendingConfIndex = 12");
+    EXPECT_EQ(values(kLeave, "first call"), "applied() = 12, pendingConfIndex = 12");
     copy(1, 2, 14);
     write(1);
-    EXPECT_EQ(values(kLeave, "returns"), "applied() = 14, pendingConfIndex = 15");
+    EXPECT_EQ(values(kLeave, "second call"), "applied() = 14, pendingConfIndex = 15");
     EXPECT_EQ((*this)[1].raftLog().lastIndex(), 15);
     logs.draw(
         "once",
@@ -133,6 +133,8 @@ struct ChangingManyAtOnce : testing::Test, Members {
     logs.startFrom({});
     logs.draw("split", {voter(1).under("The side with the joint configuration"), voter(4),
                         voter(2).under("The side with the old configuration"), voter(3)});
+    settle();
+    EXPECT_EQ(toString(config(3)), "voters=(1 2 4)");
   }
 
   // A branch: the change demotes node 3.
