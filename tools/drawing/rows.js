@@ -304,6 +304,13 @@ class FixedSheet extends Sheet {
     this.layers.texts.push(draw(left, middle - height / 2));
   }
 
+  drawIndexes() {
+    const { axis } = this.picture;
+    if (this.isNarrow)
+      this.layers.texts.push(small(this.left, (this.y += LEADING) - 4, axis, "f-muted", "start"));
+    super.drawIndexes();
+  }
+
   drawArrowTexts(number) {
     super.drawArrowTexts(number);
     if (this.isNarrow) this.drawHeading(this.picture.rows[number - 1]);
