@@ -28,6 +28,8 @@ export async function enlivened(opened) {
   const scenes = opened.page.locator("raft-scene");
   const dull = [];
   for (let i = 0; i < (await scenes.count()); i += 1) {
+    // A scene in a closed fold starts only when the reader opens the fold.
+    await scenes.nth(i).evaluate((scene) => scene.closest("details")?.setAttribute("open", ""));
     await scenes.nth(i).scrollIntoViewIfNeeded();
     const name = await scenes.nth(i).getAttribute("name");
     const lives = await opened.page
