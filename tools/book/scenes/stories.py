@@ -20,7 +20,8 @@ from weave.files import write_if_changed
 from weave.pages.stories import FOLDER
 
 SOURCES = ROOT / FOLDER
-CORE = re.compile(r"code/(base|raftpb|raft)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*pp")
+LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
+INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
 LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
 FIELD = re.compile(rf"\.(\w+) =\s*((?:{LITERAL}\s*)+|true)")
@@ -34,7 +35,7 @@ namespace story { void executed(const char*, const std::string&); }
 def record(source: Path, tree: Mapping[str, str], where: Path) -> str:
     """Builds the story in `where`. Raises Refusal if it does not compile or its test fails."""
     story = source.read_text(encoding="utf-8")
-    files = instrumented({name: text for name, text in tree.items() if CORE.fullmatch(name)}, story)
+    files = instrumented(needed_files(tree, story), story)
     files["stage.cpp"] = "".join(f'#include "{n}"\n' for n in sorted(files) if n.endswith(".cpp"))
     files |= {"test.cpp": f'#line 1 "{source.name}"\n{story}', "code/executed.hpp": PRELUDE}
     for shared in (SOURCES / "story.cpp", *SOURCES.glob("*.hpp")):
@@ -51,11 +52,28 @@ def record(source: Path, tree: Mapping[str, str], where: Path) -> str:
 
     compiler = cmake.quick_compiler() or "g++"
     launcher = ["ccache"] if shutil.which("ccache") else []
-    flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-Icode", "-MD"]
+    flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
     for unit in ("test", "stage", "story"):
         run(*launcher, compiler, *flags, "-c", f"{unit}.cpp", "-o", f"{unit}.o")
     run(compiler, "test.o", "stage.o", "story.o", "-lgtest_main", "-lgtest", "-o", "story")
     return _recording(run("./story", "--gtest_filter=*"))
+
+
+def needed_files(tree: Mapping[str, str], story: str) -> dict[str, str]:
+    """Returns the headers that the story reaches, and the sources of those headers' modules."""
+    modules = {name: found[1] for name in tree if (found := LIBRARY_SOURCE.fullmatch(name))}
+    needed: dict[str, str] = {}
+    unread = [story]
+    while unread:
+        for header in INCLUDE.findall(unread.pop()):
+            if (SOURCES / header).exists():
+                unread.append((SOURCES / header).read_text(encoding="utf-8"))
+            sources = (name for name, module in modules.items() if header.startswith(f"{module}/"))
+            for name in (f"code/{header}", *sources):
+                if name in tree and name not in needed:
+                    needed[name] = tree[name]
+                    unread.append(tree[name])
+    return needed
 
 
 def instrumented(tree: Mapping[str, str], story: str) -> dict[str, str]:

@@ -8,16 +8,16 @@ from book.common.refusal import Refusal
 from book.scenes import stories
 from weave.trees.history import History
 
-FILE = "code/raft/twice.cpp"
+FILE = "code/base/twice.cpp"
 CODE = "int twice(int n) {\n  n *= 2;\n  return n;\n}\n"
 STORY = """#include <gtest/gtest.h>
 #include "story.hpp"
 using namespace story;
 int twice(int);
-const Line kIn{.name = "in", .file = "code/raft/twice.cpp", .text = "n *=",
+const Line kIn{.name = "in", .file = "code/base/twice.cpp", .text = "n *=",
                .show = "\\"n\\" "
                        "= {n}", .before = true};
-const Line kOut{.name = "out", .file = "code/raft/twice.cpp", .text = "n *=", .show = "{n}"};
+const Line kOut{.name = "out", .file = "code/base/twice.cpp", .text = "n *=", .show = "{n}"};
 Row rowOf(Index n) {
   return {.label = "a", .cells = {{.term = 1}, {.term = n}}, .above = {pointer("next", n)},
           .note = {fact("same", 0), fact("n", n)}};
@@ -50,6 +50,12 @@ def test_changes_and_values_are_recorded_until_the_code_contradicts_the_story(re
     assert [fact.get("was") for fact in row["note"] + row["above"]] == [None, "2", "2"]
     with pytest.raises(Refusal, match="the claim of the text"):
         record(CODE.replace("2", "3"))
+
+
+def test_a_story_compiles_the_modules_that_it_reaches_without_their_tests():
+    needed = {"code/a/a.hpp": "", "code/a/x.cpp": '#include "b/b.hpp"', "code/b/b.cpp": ""}
+    others = {"code/a/a_test.cpp": '#include "c/c.hpp"', "code/c/c.cpp": ""}
+    assert stories.needed_files(needed | others, '#include "a/a.hpp"') == needed
 
 
 @pytest.mark.parametrize("count", [0, 2])
