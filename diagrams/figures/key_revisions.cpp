@@ -1,4 +1,4 @@
-// Records what a read of three keys returns at every revision, and which records remain,
+// Records what a read of two keys returns at every revision, and which records remain,
 // after a compaction at every revision.
 #include <algorithm>
 #include <map>
@@ -18,10 +18,10 @@ struct Change {
   std::string value = {};
 };
 
-const std::vector<Change> kChanges = {
-    {"colour", "red"},  {"size", "S"}, {"colour", "blue"},
-    {"owner", "Ada"},   {"colour"},    {"size", "M"},
-    {"colour", "pink"}, {"owner"},     {"size", "L"}};
+// The writes of diagrams/stories/mvcc.cpp.
+const std::vector<Change> kChanges = {{"colour", "blue"}, {"size", "small"},
+                                      {"colour", "red"},  {"size", "large"},
+                                      {"colour"},         {"colour", "pink"}};
 const mvcc::KeyRange kAllKeys{.key = "a", .end = "z"};
 
 // A store after kChanges. Store does not list its records, so `index` gets the same
@@ -92,7 +92,7 @@ int main() {
   const auto last = static_cast<int>(history.store.currentRev());
   std::vector<int> compactions = figures::fromTo(1, last);
   compactions.front() = 0;
-  figures::record({{"read", figures::fromTo(1, last), 7}, {"compact", compactions, 6}},
+  figures::record({{"read", figures::fromTo(1, last), 5}, {"compact", compactions, 5}},
                   Json::object({{"currentRev", last}, {"records", recordsOf(history)}}),
                   [](const figures::Position& at) { return stateAt(at[0], at[1]); });
 }

@@ -1,4 +1,4 @@
-// Draws the records of three keys against revisions, with a read and a compaction.
+// Draws the records of two keys against revisions, with a read and a compaction.
 // diagrams/figures/key_revisions.cpp records the states.
 
 import * as draws from "./figure_parts.js";
