@@ -36,6 +36,7 @@ include_patterns = [
 ]
 exclude_patterns = ["**/__pycache__", "**.md", "docs/contributing/templates"]
 exclude_patterns += ["build", "node_modules", "practice", ".git"]  # large, and nothing is in them
+exclude_patterns += ["docs/reference/api-intros"]  # the generated API pages include these files
 nitpicky = False
 smartquotes = True
 highlight_language = "none"

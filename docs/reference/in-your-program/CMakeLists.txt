@@ -12,6 +12,9 @@ endif()
 add_executable(hello main.cpp)
 target_link_libraries(hello PRIVATE raft_step_by_step::raft)
 
+add_executable(threaded threaded.cpp)
+target_link_libraries(threaded PRIVATE raft_step_by_step::node)
+
 if(TARGET raft_step_by_step::raftembed)  # it needs the packages in the table of targets
   add_executable(counter counter.cpp)
   target_link_libraries(counter PRIVATE raft_step_by_step::raftembed)

@@ -1,17 +1,17 @@
 #include <iostream>
 #include <memory>
+#include <string>
 
 #include "raft/memory_storage.hpp"
 #include "raft/rawnode.hpp"
 
-int main() {
-  const auto storage = std::make_shared<raft::MemoryStorage>();
-  storage->setConfState({.voters = {1}});
+// Runs a node on `storage` until the node has applied `command`.
+void run(const std::shared_ptr<raft::MemoryStorage>& storage, const std::string& command) {
   raft::RawNode node({.id = 1, .storage = storage});
 
-  for (bool proposed = false;;) {
+  for (bool proposed = false, applied = false; !applied;) {
     node.tick();  // your clock: every 100 ms, say
-    if (node.lead() == node.id() && !proposed) proposed = !node.propose("hello");
+    if (node.lead() == node.id() && !proposed) proposed = !node.propose(command);
 
     while (node.hasReady()) {
       const raft::Ready rd = node.ready();
@@ -21,9 +21,16 @@ int main() {
       for (const raftpb::Entry& entry : rd.committedEntries) {
         if (entry.data.empty()) continue;  // every leader begins with an empty one
         std::cout << "applied " << entry.data.view() << " at " << entry.index << '\n';
-        return 0;
+        applied = entry.data.view() == command;
       }
       node.advance(rd);
     }
   }
+}
+
+int main() {
+  const auto storage = std::make_shared<raft::MemoryStorage>();
+  storage->setConfState({.voters = {1}});
+  run(storage, "hello");  // first start: the storage has only the list of voters
+  run(storage, "again");  // restart: it also has the log, the term and the vote
 }

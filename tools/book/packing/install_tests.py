@@ -26,7 +26,9 @@ from book.packing.packages import Packages
 EXAMPLE = ROOT / "docs" / "reference" / "in-your-program"
 PAGE = ROOT / "docs" / "reference" / "installing.rst"
 HOST = Path(__file__).with_name("host")
-APPLIED = "applied hello at 2\n"
+# Both examples restart their node, which then applies the first command a second time.
+APPLIED = "applied hello at 2\n" * 2 + "applied again at 4\n"
+APPLIED_THREADED = "applied hello at 3\n" * 2 + "applied again at 5\n"
 PROGRAMS = ("raftkv", "raftwitness", "raftetcd")
 # Programs of the first release, by the target that they were linked with.
 OLDER = {"raft": "raft/probes", "node": "node/cluster/tour", "kv": "kv/raftkv"}
@@ -116,7 +118,11 @@ def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
     machine.install_packages(
         "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev"
     )
-    _build_host_project(machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}", *options)
+    build_dir = _build_host_project(
+        machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}", *options
+    )
+    machine.run("cmake", "--build", build_dir, "--target", "threaded")
+    _expect(machine.run(build_dir / "example" / "threaded"), APPLIED_THREADED)
 
 
 def _build_host_project(

@@ -8,6 +8,7 @@ add_compile_definitions(STAGE=1 READY=2)
 add_custom_target(tour)
 add_subdirectory(example)
 add_custom_target(server)
+set_target_properties(threaded PROPERTIES EXCLUDE_FROM_ALL ON)  # one test builds it by name
 if(TARGET counter)  # the tests of the counter build it by name
   set_target_properties(counter PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()

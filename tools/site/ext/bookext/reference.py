@@ -34,6 +34,7 @@ from weave.files import GENERATED, ascii_temp_dir, write_if_changed
 
 logger = logging.getLogger(__name__)
 FORMAT = "7"
+INTROS = "docs/reference/api-intros"
 
 REDIRECT = """<!doctype html>
 <html lang="en">
@@ -220,12 +221,19 @@ def page_name(header):
     return header.removesuffix(".hpp").replace("/", "-").replace("_", "-")
 
 
-def module_page(module: str, headers: Iterable[str]) -> str:
+def intro_of(root: Path, page: str) -> str:
+    """Returns the directive that includes the introduction of an API page, or "" if it has none."""
+    file = f"{INTROS}/{page}.rst"
+    return f".. include:: /{file}\n\n" if (root / file).exists() else ""
+
+
+def module_page(module: str, headers: Iterable[str], intro: str = "") -> str:
     """Returns the page under which the sidebar groups the headers of one module."""
     title = f"{module}/"
     pages = "".join(f"   {page_name(h)}\n" for h in sorted(headers) if h.startswith(title))
+    opening = f"{intro}Headers\n-------\n\n" if intro else ""
     return (
-        f"{title}\n{'=' * len(title)}\n\n"
+        f"{title}\n{'=' * len(title)}\n\n{opening}"
         f"The API reference of the module ``{module}`` has one page for each header.\n\n"
         f".. toctree::\n   :maxdepth: 1\n\n{pages}"
     )
@@ -237,11 +245,13 @@ def write_pages(root, headers):
     wanted = {}
     for header, text in headers.items():
         line = "=" * len(header)
+        intro = intro_of(root, page_name(header))
         wanted[folder / f"{page_name(header)}.rst"] = (
-            f"{header}\n{line}\n\n{to_rst(preface(text))}\n\n.. api:: {header}\n"
+            f"{header}\n{line}\n\n{to_rst(preface(text))}\n\n{intro}.. api:: {header}\n"
         )
     for module in {header.split("/")[0] for header in headers}:
-        wanted[folder / f"{text_only.MODULE_PAGE}{module}.rst"] = module_page(module, headers)
+        page = f"{text_only.MODULE_PAGE}{module}"
+        wanted[folder / f"{page}.rst"] = module_page(module, headers, intro_of(root, page))
     for old in set(folder.glob("*.rst")) - set(wanted):
         old.unlink()
     for path, text in wanted.items():
