@@ -53,13 +53,15 @@ def restyle(text, alt, ident):
     text = re.sub(r"<!--.*?-->", "", text, flags=re.S)
     text = re.sub(r"<title>.*?</title>", "", text, flags=re.S)
     text = re.sub(r'id="(\w+)"', rf'id="{ident}-\1"', text)
+    text, links = re.subn(r'<a xlink:href=("[^"]*")[^>]*>', r"<a href=\1>", text)
+    role = "group" if links else "img"  # screen readers skip the links inside an image
     for key in ("fill", "stroke"):
         text = re.sub(rf' {key}="(black|#000000)"', f' {key}="currentColor"', text)
     text = re.sub(
         r'<svg width="(\d+)pt" height="(\d+)pt"',
         lambda m: (
             f'<svg width="{int(int(m[1]) * SCALE)}" height="{int(int(m[2]) * SCALE)}" '
-            'class="dot" role="img"'
+            f'class="dot" role="{role}"'
             f' aria-labelledby="{ident}-alt"'
         ),
         text,

@@ -43,7 +43,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         "docs/alternatives",
         "docs/where-next",
     )
-    source = []
+    source = ["docs/etcd-map"]
     for part in story.parts:
         source.append(part_page(part.number))
         source += [f"chapters/{c.slug}" for c in story.chapters if c.part == part.number]

@@ -123,3 +123,10 @@ def test_a_source_chooses_the_shape_of_its_nodes():
     drawing = graphviz.draw(source, Path("fields.dot"))
     assert ">left<" in drawing
     assert ">right<" in drawing
+
+
+def test_a_node_with_a_url_is_a_link_that_screen_readers_reach(root):
+    assert 'role="img"' in picture(root)
+    (root / "diagrams/line.dot").write_text('digraph { a [URL="../a.html"] }')
+    assert '<a href="../a.html">' in picture(root)
+    assert 'role="group"' in picture(root)
