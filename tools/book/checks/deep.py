@@ -19,6 +19,7 @@ from book.checks import (
     decks,
     differential,
     etcd_names,
+    etcd_stack,
     exam,
     executed,
     exploration,
@@ -212,7 +213,7 @@ def _of_own_clusters() -> list[Check]:
     return [
         _deep(
             "own-run",
-            "./book own run keeps a key at COMMIT, and reports stubs, two leaders and a lost put",
+            "./book own run keeps a key at COMMIT, and reports stubs and violated invariants",
             own_run.one_stage,
             inputs,
             depth=Depth.DEEP,
@@ -225,7 +226,7 @@ def _of_own_clusters() -> list[Check]:
         ),
         _deep(
             "own-run-released",
-            "./book own run starts the trees of release 1.2.0, and leaves them unchanged",
+            "./book own run starts the trees of 1.2.0 and 1.3.0, and leaves them unchanged",
             own_run.released_trees,
             inputs,
         ),
@@ -439,6 +440,13 @@ def _among_etcds() -> list[Check]:
                 after=(*after, "migrate-secure"),
             )
             for version in etcds.VERSIONS
+        ),
+        _deep(
+            "etcd-stack",
+            f"a Put in a goroutine dump of etcd {etcd_stack.VERSION} has the book's call path",
+            etcd_stack.check,
+            (*inputs, etcd_stack.MAP, etcd_stack.CHAPTER),
+            after=(*after, "migrate-secure"),
         ),
         _deep(
             "divergence",

@@ -1,0 +1,78 @@
+"""The check `etcd-stack`: a Put in a real etcd has the call path that the book draws.
+
+The check runs the commands of the map's goroutine dump as printed, except for their ports.
+"""
+
+from __future__ import annotations
+
+import os
+import re
+import shutil
+import tempfile
+from pathlib import Path
+
+from book.checks.outcome import Context, Outcome, broken
+from book.common import process
+from book.common.paths import ROOT
+from book.lab.cluster import etcds, members
+from book.lab.conformance import peers
+from weave.etcd import facts
+from weave.pages import rst
+
+MAP, CHAPTER = "docs/etcd-map.rst", "chapters/front-door.rst"
+VERSION = etcds.VERSIONS[-1]
+INNERMOST = "node.stepWithWaitOption"
+LOOPS = ("node.run", "raftNode.start.func1", "EtcdServer.run", "fifo.run")
+PORT = re.compile(r"(?<=127\.0\.0\.1:)\d+")
+FRAME = re.compile(r"^(?:\S+/)?[\w%]+\.(\S+)\([^()]*\)$", re.MULTILINE)
+
+
+def check(_: Context) -> Outcome:
+    if not shutil.which("curl"):
+        return Outcome(skipped="curl is not installed")
+    try:
+        etcd, etcdctl = etcds.programs_for_version(VERSION)
+    except peers.Absent as reason:
+        return Outcome(skipped=f"no etcd {VERSION}: {reason}")
+    with tempfile.TemporaryDirectory() as folder:
+        Path(folder, "etcd").symlink_to(etcd)
+        Path(folder, "etcdctl").symlink_to(etcdctl)
+        env = {"PATH": folder + os.pathsep + os.environ["PATH"], "TMPDIR": folder}
+        done = process.run(["bash", "-c", recipe()], cwd=folder, env=env, timeout=120)
+    if not done.ok:
+        return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
+    return compare(done.output, call_path())
+
+
+def recipe() -> str:
+    """Returns the commands that precede the section on Delve, with unused ports."""
+    end = (ROOT / MAP).read_text(encoding="utf-8").splitlines().index("In Delve")
+    script = "\n".join(
+        line
+        for block in rst.read(ROOT / MAP, ROOT).directives
+        if block.name == "code-block" and block.line < end
+        for line in block.content
+    )
+    printed = set(PORT.findall(script))
+    unused = dict(zip(printed, members.free_ports(len(printed))))
+    return PORT.sub(lambda port: str(unused[port[0]]), script)
+
+
+def call_path() -> list[str]:
+    """Returns INNERMOST and its callers in the chapter's walk, in the order of a stack."""
+    steps = facts.steps(rst.read(ROOT / CHAPTER, ROOT))
+    step = next((each for each in steps if each.function == INNERMOST and each.caller), None)
+    path = []
+    while step:
+        path.append(step.function)
+        step = step.caller
+    return path
+
+
+def compare(output: str, path: list[str]) -> Outcome:
+    """Checks that the recipe printed a stack that begins with `path`, and the four loops."""
+    frames = [re.sub(r"[(*)]", "", name) for name in FRAME.findall(output)]
+    errors = [f"{MAP}: the dump lacks the loop {loop}" for loop in LOOPS if loop not in frames]
+    if not path or frames[: len(path)] != path:
+        errors.append(f"{CHAPTER}: the call path is {path}, but etcd printed {frames}")
+    return broken("\n".join([output, *errors])) if errors else Outcome(1, 0, output)
