@@ -13,6 +13,7 @@ from weave.etcd import links
 
 SCREEN_ONLY = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
+    "a.write-it-link",
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
     "raft-recall",
     "details.background",  # a volume is read in order, and ends with the glossary
@@ -27,6 +28,8 @@ def text_of(edition: Edition, name: str) -> Element:
     _blanks(page)
     for element in tree.select(page, *SCREEN_ONLY):
         element.drop_tree()
+    for link in tree.select(page, "a.x-name"):
+        link.drop_tag()
     folds.omit_boilerplate(page)
     clusters.rewrite(page, edition)
     for strip in tree.select(page, "dl.chapter-strip"):

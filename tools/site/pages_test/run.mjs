@@ -21,6 +21,7 @@ import { checkFront } from "./front.mjs";
 import { checkGuide, checkSharedProgress } from "./guide.mjs";
 import { checkLecture } from "./lecture.mjs";
 import { hasProduct } from "./manifest.mjs";
+import { checkWriteIt, checkWriteItEditors } from "./write_it.mjs";
 import { checkOffline } from "./offline.mjs";
 import { checkPlayer } from "./play.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
@@ -252,6 +253,7 @@ async function checkPractice() {
 async function checkCompiling() {
   if (among("compiler")) await checkCompiler({ check, axe, sideways, browser, root });
   if (among("listings")) await checkListings({ check, axe, browser, root });
+  await checkWriteItEditors({ check, browser, root });
 }
 
 async function checkStage() {
@@ -283,6 +285,7 @@ async function checkEdition() {
 async function checkReading() {
   await checkGuide({ check, axe, browser, root });
   await checkTerms({ check, axe, browser, root });
+  await checkWriteIt({ check, axe, browser, root });
 }
 
 // What is asked of one page or another, each on its own.

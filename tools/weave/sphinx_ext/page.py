@@ -385,6 +385,7 @@ class BreakItDirective(base.WeaveDirective):
         box = nodes.container(classes=["b-break"])
         symbols = base.history().index(found.stage).of_file(found.file)
         scope = next((s for s in reversed(symbols) if s.holds(found.line)), None)
+        box["bug_place"] = (found.stage.name, found.file, found.line)
         box["scope"] = scope.name if scope else found.file
         self.env.temp_data.setdefault("weave_breaks", []).append(found.file)
         box += base.raw(self._figure(found))

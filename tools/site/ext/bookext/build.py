@@ -38,6 +38,7 @@ from bookext import (
     speedups,
     teaching,
     text_only,
+    write_it,
 )
 
 MODULES = (
@@ -77,6 +78,7 @@ MODULES = (
     speedups,
     teaching,
     text_only,
+    write_it,
     entry_pages,  # after text_only, whose builder it replaces
 )
 

@@ -121,6 +121,7 @@
         group.append(...rows);
       }
       wrapInBlocks(this.#rows);
+      globalThis.BOOK_WRITE_IT?.closeTwins(path, this.#rows);
       const licenceLink = make("a", { href: new URL(licence.url, site) }, licence.text);
       this.footer.replaceChildren(
         make("span", {}, `${credit} · `, licenceLink),

@@ -23,9 +23,12 @@
   const wanted = letters(new URLSearchParams(location.search).get("passage") ?? "");
   if (!wanted) return;
   const section = document.getElementById(location.hash.slice(1))?.closest("section");
-  const block = find(section ?? document.querySelector("article"), wanted);
+  // "Write it yourself" moves exercises out of their section, and closes listings.
+  const moved = section?.querySelector(".write-it-moved");
+  const block = find(section && !moved ? section : document.querySelector("article"), wanted);
   if (!block) return;
-  const passage = block.closest("details.question") ?? block;
+  const passage =
+    globalThis.BOOK_WRITE_IT?.noticeFor(block) ?? block.closest("details.question") ?? block;
   passage.classList.add("search-passage");
   for (let parent = passage; parent; parent = parent.parentElement) {
     if (parent.matches("details")) parent.open = true;

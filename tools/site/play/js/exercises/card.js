@@ -71,6 +71,7 @@ export class Card {
   }
 
   show() {
+    this.mark.dataset.state = this.marks.entry.state; // for static/guide/write_it.js
     this.mark.textContent = WORDS[this.marks.entry.state] ?? "";
   }
 

@@ -39,7 +39,11 @@ async function compilerPanel(place, card) {
 }
 
 class RaftExercise extends HTMLElement {
+  #hasStarted = false;
+
   connectedCallback() {
+    if (this.#hasStarted) return; // "Write it yourself" has moved the exercise
+    this.#hasStarted = true;
     const exercise = JSON.parse(this.querySelector("script").textContent);
     if (exercise.kind !== "predict" && !(globalThis.Worker && globalThis.WebAssembly))
       return this.classList.add("still");

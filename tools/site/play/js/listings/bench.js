@@ -129,7 +129,7 @@ export class Bench {
     const others = paths.filter((path) => !(path in this.pack.manifest.editable));
     const group = (label, files) =>
       make("optgroup", { label }, ...files.map((path) => new Option(shortName(path), path)));
-    const isTest = (path) => path.includes("_test.");
+    const isTest = (path) => /[_\x2f]test\./.test(path);
     this.chooser.replaceChildren(
       group(_("Files that you can edit"), Object.keys(this.pack.manifest.editable)),
       group(_("Tests (read-only)"), others.filter(isTest)),
@@ -269,6 +269,7 @@ export class Bench {
       this.#reads[path] = textIn(this.pack, path);
       this.editor.put({ [path]: this.#reads[path] });
     }
+    globalThis.BOOK_WRITE_IT?.closeFile(path, this.box);
     this.editor.show(path);
     this.chooser.value = path;
   }

@@ -1,0 +1,117 @@
+"""Marks the parts of a chapter's HTML that answer a Fill exercise with `data-answers="ID"`.
+
+The lines of our code are those that a handout withholds. Tested by tests/test_write_it.py.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Sequence
+from dataclasses import dataclass
+from functools import cached_property
+from html import unescape
+
+from book.exercises.model import Exercise
+from book.grading import handout_pages
+from book.grading.handout import plain
+from weave.cpp.symbols import Symbol
+from weave.pages import withheld
+from weave.story import Stage
+from weave.trees.history import History
+
+FIGURE = re.compile(r'<figure class="excerpt .*?</figure>', re.S)
+# A line of a listing, or the start of a value or note, which belongs to the line above it.
+ROW = re.compile(r'<\w+ class="x-line [^\n]*|<\w+ class="x-(?:value|prose)"[^>]*>')
+LITERAL = re.compile(r'<code class="docutils literal.*?</code>', re.S)
+BRANCHES = re.compile(r'<table class="[^"]*\bb-branches\b.*?</table>', re.S)
+MIN_QUOTED_CHARACTERS = 16  # a shorter line, such as `return false;`, gives nothing away
+
+
+@dataclass(frozen=True)
+class Answer:
+    """The functions that one Fill exercise asks for."""
+
+    exercise: Exercise
+    history: History
+
+    @cached_property
+    def task(self) -> withheld.Task:
+        return handout_pages.task(self.exercise)
+
+    @cached_property
+    def stage(self) -> Stage:
+        return self.history.story.stage(self.exercise.stage)
+
+    @cached_property
+    def symbols(self) -> list[Symbol]:
+        return [self.history.index(self.stage).find(hole.symbol) for hole in self.exercise.holes]
+
+    @cached_property
+    def files(self) -> list[str]:
+        return sorted({symbol.file for symbol in self.symbols})
+
+    @cached_property
+    def lines(self) -> set[str]:
+        """The lines of the bodies, without comments, whitespace and final punctuation."""
+        return {
+            plain(line.partition("//")[0]).rstrip(";{")
+            for s in self.symbols
+            for line in self.history.text(self.stage, s.file).splitlines()[s.line : s.last_line]
+        }
+
+    def holds(self, stage: Stage | None, file: str, line: int) -> bool:
+        return file in self.files and bool(
+            withheld.task_at([self.task], self.history, stage, file, line)
+        )
+
+
+def data(html: str, name: str) -> str:
+    """Returns a data attribute of the first tag, or an empty string."""
+    found = re.match(rf'[^>]* data-{name}="([^"]*)"', html)
+    return found[1] if found else ""
+
+
+def marked(html: str, answer: Answer | None) -> str:
+    """Marks the first tag, if there is an answer."""
+    return html.replace(">", f' data-answers="{answer.exercise.id}">', 1) if answer else html
+
+
+def _text(html: str) -> str:
+    return plain(unescape(re.sub(r"<[^>]*>", "", html)))
+
+
+def mark_listing(figure: str, answers: Sequence[Answer], history: History) -> str:
+    """Marks a listing as a whole if it has no other code, and otherwise the answer's rows."""
+    stage, file = history.story.stage(data(figure, "stage")), data(figure, "file")
+    owners: list[Answer | None] = []  # of the lines with code
+    owner = None
+
+    def mark(row: re.Match[str]) -> str:
+        nonlocal owner
+        new, old = data(row[0], "n"), data(row[0], "o")
+        if new or old:
+            at = stage if new else history.previous(stage)
+            owner = next((one for one in answers if one.holds(at, file, int(new or old))), None)
+            if _text(row[0]):
+                owners.append(owner)
+        return marked(row[0], owner)
+
+    by_rows = ROW.sub(mark, figure)
+    return marked(figure, owners[0]) if len(set(owners)) == 1 else by_rows
+
+
+def mark_quotations(html: str, answer: Answer) -> str:
+    """Marks inline code that has a whole line of the answer, or in a table of branches any part."""
+    long_lines = [line for line in answer.lines if len(line) >= MIN_QUOTED_CHARACTERS]
+
+    def whole(code: re.Match[str]) -> str:
+        text = _text(code[0])
+        is_quoted = not data(code[0], "answers") and any(line in text for line in long_lines)
+        return marked(code[0], answer if is_quoted else None)
+
+    def part(code: re.Match[str]) -> str:
+        text = _text(code[0]).rstrip(";")
+        is_quoted = any(all(piece in line for piece in text.split("…")) for line in answer.lines)
+        return marked(code[0], answer if is_quoted and not text.isidentifier() else None)
+
+    return LITERAL.sub(whole, BRANCHES.sub(lambda table: LITERAL.sub(part, table[0]), html))
