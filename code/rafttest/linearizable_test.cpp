@@ -35,7 +35,8 @@ TEST(Linearizable, AcceptsValidHistories) {
       {write(1, kNever, "a"), read(8, 9, "")},                   // never applied
   };
   for (const auto& history : histories)
-    EXPECT_EQ(findContradiction(history), std::nullopt);
+    EXPECT_EQ(findContradiction(history), std::nullopt)
+        << "the checker rejected a history that has a legal order";
 }
 
 TEST(Linearizable, RejectsInvalidHistories) {
@@ -46,7 +47,10 @@ TEST(Linearizable, RejectsInvalidHistories) {
       {write(1, 9, "a"), read(2, 3, "a"), read(4, 5, "")},  // the value disappears again
       {read(1, 2, "a"), write(3, kNever, "a")},             // read before the write began
   };
-  for (const auto& history : histories) EXPECT_EQ(findContradiction(history), "k");
+  for (const auto& history : histories)
+    EXPECT_EQ(findContradiction(history), "k")
+        << "the checker must report the key if no order of its operations respects both "
+           "real time and the values that were read";
 }
 
 // A reference checker that tries every permutation: slow, but obviously correct.
@@ -82,7 +86,10 @@ TEST(Linearizable, AgreesWithBruteForce) {
                                              : read(call, end, value));
     }
     const bool expected = hasAnOrder(history);
-    EXPECT_EQ(!findContradiction(history), expected) << "seed " << seed;
+    EXPECT_EQ(!findContradiction(history), expected)
+        << (expected ? "the checker rejected a history that has a legal order"
+                     : "the checker accepted a history that has no legal order")
+        << " (seed " << seed << ")";
     good += expected;
   }
   EXPECT_GT(good, histories / 10);
@@ -103,9 +110,11 @@ TEST(Linearizable, HandlesALongHistory) {
   for (std::uint64_t i = 0; i < 1000; ++i) {
     history.push_back(write(7 * i, kNever, "nobody has seen " + std::to_string(i)));
   }
-  EXPECT_EQ(findContradiction(history), std::nullopt);
+  EXPECT_EQ(findContradiction(history), std::nullopt)
+      << "the checker rejected a long history that has a legal order";
   history.push_back(read(900'000, 900'001, "never written"));
-  EXPECT_EQ(findContradiction(history), "k");
+  EXPECT_EQ(findContradiction(history), "k")
+      << "the checker must report a read of a value that was never written";
 }
 
 }  // namespace

@@ -6,7 +6,16 @@ export const TOO_DEEP = N_("stack overflow");
 // A function that appears this often in the backtrace indicates a stack overflow.
 const OVERFLOW_FRAMES = 16;
 // Frames to skip: library functions, the test body, and the crash handler.
-const SKIPPED_FRAMES = /^(\?\?|_|(\S+ )?(std|__gnu_cxx|testing)::|(main|onSignal)$)|::TestBody$/;
+const SKIPPED_FRAMES =
+  /^(\?\?|_|operator new|(\S+ )?(std|__gnu_cxx|testing)::|(main|onSignal)$)|::TestBody$/;
+
+/** The standard libraries' words for the usual slips. */
+export const REASONS = [
+  [/index out of bounds|out.of.range/, N_("an index is out of range")],
+  [/length_error|(in)?valid range/, N_("a size is negative, or a range ends before it begins")],
+  [/empty (vector|container)/, N_("an element was taken from an empty container")],
+  [/bad_alloc/, N_("the memory is used up, perhaps by an endless loop")],
+];
 
 /** Describes the crash `crash` and its function. `calls` is the backtrace, innermost call first. */
 export function describeCrash(crash, calls) {

@@ -151,6 +151,9 @@ export function printed(said, failures = []) {
 
 const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");
 
+// GoogleTest's own lines, and libc++'s line for what `fell` already says in words.
+const NOT_OF_CRASH = /^(\[|Note: |Running main|bad_alloc was thrown)/;
+
 /** Why a program ended in the middle: its own line about it, or what befell it. */
 export function lastWords({ said, fell, code }) {
   const lines = said.split("\n");
@@ -159,7 +162,7 @@ export function lastWords({ said, fell, code }) {
   const caller = /, at (.+:\d+)$/.exec(fell ?? "")?.[1];
   const isElsewhere = caller && !reason?.includes(caller.replace("../", ""));
   if (reason) return reason.trim() + (isElsewhere ? `\ncalled from ${caller}` : "");
-  const kept = lines.filter((line) => line && !/^(\[|Note: |Running main)/.test(line));
+  const kept = lines.filter((line) => line && !NOT_OF_CRASH.test(line));
   const why = fell || _("it ended with exit code {code} in the middle of the test", { code });
   return [_("crashed: {why}", { why }), ...kept.slice(-3)].join("\n");
 }

@@ -86,6 +86,12 @@ export async function checkListings({ check, axe, browser, root }) {
     }
   });
 
+  await step("the Fill's tests reject an edit that the chapter's tests accept", async () => {
+    await it.replace("bcastAppend();", "if (from != id()) sendAppend(from, pr);");
+    assert.match(await it.run(), /✗ CommitExercise\..*has not learned/s);
+    await it.press("Reset");
+  });
+
   await step("an edit survives a deliberate bug, a reload and an undone reset", async () => {
     await it.replace(COMMIT, `/* mine */ ${COMMIT}`);
     await it.press("Try it");
@@ -97,6 +103,13 @@ export async function checkListings({ check, axe, browser, root }) {
       await page.emulateMedia({ colorScheme });
       assert.ifError((await axe(page, "raft-listings, .b-break, .b-run")) || null);
     }
+    await it.press("Watch the failing run");
+    await it.part(".listing-run input[type=range]").press("End");
+    await page.waitForFunction(() => {
+      const sentence = document.querySelector(".listing-run .run-failure");
+      const { x, y, width, height } = sentence.getBoundingClientRect();
+      return document.elementFromPoint(x + width / 2, y + height / 2) === sentence;
+    });
     await page.reload();
     await it.edit("maybeCommit");
     for (const name of ["Reset", "Undo"]) await it.press(name);

@@ -9,7 +9,8 @@ import pytest
 from book.checks import executed, listings
 from book.checks.outcome import Context
 from book.listings import offer
-from book.wasm.listings import pack, playable
+from book.wasm import packs
+from book.wasm.listings import fill_tests, pack, playable
 from weave.trees.history import History
 
 COMMIT = "code/raft/raft_commit.cpp"
@@ -33,10 +34,26 @@ def test_a_test_with_its_own_copy_of_an_editable_file_is_omitted():
     assert [order.source for order in orders if file in order.files] == [file]
 
 
-def test_only_the_tests_report_the_error_of_a_result_without_a_value():
-    orders = pack.for_page("mvcc").first
-    reporting = [o.source for o in orders if "reportMissingValue" in o.files.get(pack.RESULT, "")]
-    assert reporting == ["code/mvcc/all_test.cpp"]
+def test_all_objects_and_the_readers_file_share_one_result_that_reports_its_error():
+    built = pack.for_page("mvcc")
+    [text] = {order.files[pack.RESULT] for order in built.first if pack.RESULT in order.files}
+    assert text == packs.COMMENT.sub("", built.manifest["patched"][pack.RESULT])
+    for patch in pack.NAMES_THE_ERROR.values():
+        assert patch in text and patch not in built.texts[pack.RESULT]
+
+
+def test_a_pack_has_the_tests_of_the_fill_of_its_own_stage(history):
+    built, name = pack.for_page("what-is-committed"), "CommitExercise.IsToldToEverybodyAtOnce"
+    [file] = [order.source for order in built.first if order.source.startswith("exercises/")]
+    assert name in built.manifest["fillTests"]
+    assert built.manifest["tests"][name]["file"] == file and file in built.texts
+    assert not fill_tests.of(history.story.chapter("handing-over"))  # lists handleVote again
+
+
+def test_a_fills_suites_cannot_collide_with_the_chapters():
+    assert fill_tests.with_own_suites("TEST(A, B) {}\nEXPLORE_F(C, D) {}") == (
+        "TEST(AExercise, B) {}\nusing CExercise = C; EXPLORE_F(CExercise, D) {}"
+    )
 
 
 def test_what_needs_real_threads_is_not_offered(history):

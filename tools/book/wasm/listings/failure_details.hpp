@@ -11,6 +11,9 @@
 #include <type_traits>
 
 #include "base/printers_test.hpp"
+#if __has_include("base/result.hpp")
+#include "base/result.hpp"
+#endif
 
 namespace page {
 
@@ -71,14 +74,19 @@ inline int beginCheck(const char* file, int line) {
   return 0;
 }
 
+#if __has_include("base/result.hpp")
 /// pack.py makes a Result call this before it aborts for lack of a value.
 inline void reportMissingValue(std::error_code error) {
   const auto* test = testing::UnitTest::GetInstance()->current_test_info();
+  if (test == nullptr) return;
   if (lastFile == nullptr) beginCheck(test->file(), test->line());
   ADD_FAILURE_AT(lastFile, lastLine)
       << "a call at or after this line must succeed, but it returned "
       << base::printing::describe(error);
 }
+
+inline const auto kOnMissingValue = base::onMissingValue = reportMissingValue;
+#endif
 
 /// A test that crashes writes no report, so the page reads its failures from the output.
 class FailureEnds : public testing::EmptyTestEventListener {

@@ -17,7 +17,7 @@ from pathlib import Path
 from book.exercises import workspace
 from book.listings import offer
 from book.wasm import archive, packs, parts
-from book.wasm.listings import playable
+from book.wasm.listings import fill_tests, playable
 from book.wasm.objects import Order
 from weave import story
 from weave.cpp import testcases
@@ -36,12 +36,16 @@ THREADS = {
     "std::async(std::launch::async,": "page::async(",
 }
 ALL_TESTS = "all_test.cpp"
-# A test that takes the value of a failed Result aborts. In a page, it first reports the error.
+# Taking the value of a failed Result aborts. In a page, failure_details.hpp reports the error.
+# Every object of the program gets the patched header, including the reader's.
 RESULT = "code/base/result.hpp"
-NAMES_THE_ERROR = (
-    "static Pointer checked(Pointer value) {",
-    "Pointer checked(Pointer value) const { if (!value) page::reportMissingValue(error());",
-)
+NAMES_THE_ERROR = {
+    "namespace base {": "namespace base { inline void (*onMissingValue)(Error) = nullptr;",
+    "static Pointer checked(Pointer value) {": (
+        "Pointer checked(Pointer value) const {"
+        " if (!value && onMissingValue) onMissingValue(error());"
+    ),
+}
 # These tests exceed the explorer's limit of steps, so the page reports that it did not run them.
 TOO_LONG = ["Run.ManyCallersAtOnceMeetOnlyAtTheDoors"]
 
@@ -64,8 +68,9 @@ class ChapterPack:
 
 
 def for_page(slug: str) -> ChapterPack:
-    entry = offer.record()[slug]
-    return build(story.load().chapter(slug), entry["tests"], offer.editable(slug), entry["omitted"])
+    entry, chapter = offer.record()[slug], story.load().chapter(slug)
+    fills = fill_tests.of(chapter)
+    return build(chapter, entry["tests"], offer.editable(slug), entry["omitted"], fills=fills)
 
 
 def tree_of(chapter: Chapter) -> dict[str, str]:
@@ -74,18 +79,21 @@ def tree_of(chapter: Chapter) -> dict[str, str]:
     return packs.explored(whole) if chapter.part == offer.THREADED_PART else packs.pure(whole)
 
 
-def program(tree: dict[str, str], tests: Sequence[str]) -> list[str]:
+def program(tree: dict[str, str], tests: Sequence[str], fills: Sequence[str] = ()) -> list[str]:
     """Adapts the tests in `tree` to a page, and returns all sources of their program."""
     for test in tests:
         tree[test] = _adapted(test, tree)
-    included = {name: text for test in tests for name, text in packs.closure(test, tree).items()}
+    for test in fills:
+        renamed = fill_tests.with_own_suites(tree[test])
+        tree[test] = with_header("failure_details.hpp", renamed, tree)
+    included = {name: tree[name] for test in (*tests, *fills) for name in packs.closure(test, tree)}
     # A module's tests are compiled as one file, so that they instantiate each template only once.
     unity: defaultdict[str, str] = defaultdict(str)
     for test in tests:
         name = test.removeprefix("code/")
         unity[f"code/{name.partition('/')[0]}/{ALL_TESTS}"] += f'#include "{name}"\n'
     tree.update(unity)
-    sources = [*packs.library(tree, "".join(included.values())), *unity]
+    sources = [*packs.library(tree, "".join(included.values())), *unity, *fills]
     if ROOT_OF_SCRIPTS.replace(".cpp", ".hpp") in included:
         tree[ROOT_OF_SCRIPTS] = '#define BOOK_ROOT "/book"\n' + tree[ROOT_OF_SCRIPTS]
         sources.append(ROOT_OF_SCRIPTS)
@@ -103,13 +111,16 @@ def build(
     editable: Sequence[str] = (),
     omitted: Sequence[str] = (),
     change: Callable[[dict[str, str]], None] | None = None,
+    fills: dict[str, str] | None = None,
 ) -> ChapterPack:
-    """`change` may modify the tree before it is compiled."""
-    original = tree_of(chapter)
-    tree = dict(original)
+    """`change` may modify the tree before it is compiled. `fills` has exercises' tests, by path."""
+    fills = fills or {}
+    original = tree_of(chapter) | fills
+    patched = _patched(original)
+    tree = original | patched
     if change:
         change(tree)
-    sources = program(tree, tests)
+    sources = program(tree, tests, list(fills))
     plays = chapter.slug in offer.PLAYED
     if plays:
         tree[RECORDER] = (HERE / RECORDER).read_text(encoding="utf-8")
@@ -123,6 +134,10 @@ def build(
     }
     apart = {file: f"right/{number}.o" for number, file in enumerate(editable)}
     rest = [order for source, order in orders.items() if source not in apart]
+    of_fills = {
+        name.replace(".", f"{fill_tests.SUFFIX}."): test
+        for name, test in _declared(original, list(fills), plays).items()
+    }
     manifest: dict[str, object] = {
         "pch": "std",
         "runs": "tests",
@@ -131,15 +146,27 @@ def build(
         "scripts": scripts,
         "omitted": list(omitted),
         "tooLong": TOO_LONG,
-        "tests": _declared(original, tests, plays),
+        "tests": _declared(original, tests, plays) | of_fills,
+        "fillTests": list(of_fills),
+        "patched": patched,
     }
     return ChapterPack(
         manifest,
-        {name: original[name] for name in (*editable, *tests, *shown, *scripts)},
+        {name: original[name] for name in (*editable, *tests, *fills, *shown, *scripts)},
         list(orders.values()),
         {"rest.o": parts.merged({f"{number}.o": order for number, order in enumerate(rest)})}
         | {name: orders[file] for file, name in apart.items()},
     )
+
+
+def _patched(tree: dict[str, str]) -> dict[str, str]:
+    """The headers that are compiled with another text than the editor shows."""
+    if RESULT not in tree:
+        return {}
+    text = tree[RESULT]
+    for old, new in NAMES_THE_ERROR.items():
+        text = text.replace(old, new)
+    return {RESULT: text}
 
 
 def _declared(tree: dict[str, str], files: Sequence[str], plays: bool) -> dict[str, object]:
@@ -147,7 +174,7 @@ def _declared(tree: dict[str, str], files: Sequence[str], plays: bool) -> dict[s
     found: dict[str, object] = {}
     for file in files:
         included = packs.closure(file, tree)
-        helpers = [tree[name] for name in included if "_test." in name and name != playable.CLUSTER]
+        helpers = [tree[name] for name in included if "test." in name and name != playable.CLUSTER]
         lines = tree[file].splitlines()
         for test in testcases.read(file, tree[file]):
             text = "\n".join(lines[test.line - 1 : test.last_line])
@@ -183,8 +210,6 @@ def _adapted(test: str, tree: dict[str, str]) -> str:
 
 
 def _compiled(source: str, tree: dict[str, str]) -> Order:
-    if source.endswith(ALL_TESTS) and RESULT in tree:
-        tree = tree | {RESULT: tree[RESULT].replace(*NAMES_THE_ERROR)}
     order = packs.compiled(source, tree)
     if any("<gmock/" in text for text in packs.closure(source, tree).values()):
         return replace(order, files=order.files | _gmock_headers())

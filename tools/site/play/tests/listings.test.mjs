@@ -134,6 +134,45 @@ test("each death statement must abort the program with its message", async () =>
   assert.equal(await passed({ code: 0, said: "too late" }), false);
 });
 
+const dying = (...endings) => {
+  const report = reportOf(
+    Object.fromEntries(endings.map((_, at) => [`death${at}`, `a.cpp:${at + 7} no gap`])),
+  );
+  return (env) => (env ? endings[env.DEATH_STATEMENT] : { ...passes(), report });
+};
+const reworded = aborts("code/b.cpp:9: broken invariant: my words (a < b)\n");
+
+test("a death statement's failure says what happened instead", async () => {
+  for (const [endings, expected] of [
+    [[reworded], /other words.*expects: no gap.*printed: my words/s],
+    [[aborts("mine")], /ends the program.*crashed: it aborted.*mine/s],
+    [[{ late: true }], /did not finish/],
+    [[reworded, passes()], /but it did not\n +a.cpp:8/],
+  ])
+    assert.match((await run({ A: dying(...endings) })).lines.join("\n"), expected);
+});
+
+test("a sentence about the broken rule opens the result, wherever the test has it", async () => {
+  const missing = "a.cpp:2\nFailed\na call at or after this line must succeed, but it returned";
+  const others = { A: failsWith(check(1, "")), B: dying(reworded), C: failsWith(missing) };
+  for (const Explained of [
+    failsWith(check(3, "seed 1").replace("false", `false (${RULE})`)),
+    failsWith(check(3, "seed 1"), check(3, RULE)),
+    aborts(`exercises/a/b/test.cpp:3: Failure\nFailed\n${RULE}\n[ END OF FAILURE ]\n`),
+  ]) {
+    const { lines } = await run({ ...others, Explained });
+    assert.deepEqual(lines.slice(0, 2), ["✗ S.Explained", `  ${RULE}`]);
+  }
+});
+
+test("a Fill's tests run last, and not for a command or a deliberate bug", async () => {
+  const started = async (options) =>
+    (await run({ Fill: fails, A: passes() }, options, { fillTests: ["S.Fill"] })).started;
+  assert.deepEqual(await started({}), ["A", "Fill"]);
+  for (const options of [{ filter: "*-" }, { first: "S.A" }])
+    assert.deepEqual(await started(options), ["A"]);
+});
+
 test("debug output without a newline is separated from GoogleTest's lines", async () => {
   const { said } = await run({ A: passes("[ RUN      ] S.A\nhere[       OK ] S.A (0 ms)\n") });
   assert.equal(said, "S.A\n  here");

@@ -45,7 +45,7 @@ export class Builder {
     const manifest = packed.editable ? forEdits(packed, Object.keys(mine)) : packed;
     if (manifest.sources.length) await this.ready(manifest.pch);
     this.tools.clear("code", "right", "wrong");
-    this.#lay(files, Object.entries(mine));
+    this.#lay(files, Object.entries({ ...manifest.patched, ...mine }));
     const right = await this.#compiled(manifest, "right");
     if (!right.objects) return { said: right.said };
     const tests = manifest.runs === "tests" ? ["gtest.o"] : [];

@@ -38,7 +38,7 @@ export class Program {
     }
     return {
       ...how,
-      fell: how.trap === null ? "" : describeCrash(describeTrap(how.trap), how.calls),
+      fell: how.trap === null ? "" : describeCrash(describeTrap(how.trap, how.said), how.calls),
     };
   }
 

@@ -3,7 +3,7 @@
 // known. `calls` lists the reader's functions on the stack, innermost first.
 
 import { N_, _, translated } from "../../../../drawing/language.js";
-import { describeCrash } from "../../../../judge/place.js";
+import { REASONS, describeCrash } from "../../../../judge/place.js";
 
 /** What `require` in exercises/evening/glue/protocol.cpp prints. */
 const MISUSE = /\nmisuse of the host: (\w+) (-?\d+)\n/;
@@ -26,13 +26,6 @@ const MISUSES = {
   placeholder: ["state", N_("the placeholder log[0] was deleted")],
   commitIndex: ["state", N_("commitIndex has the negative value {value}")],
 };
-/** The standard libraries' words for the usual slips. */
-const REASONS = [
-  [/index out of bounds|out.of.range/, N_("an index is out of range")],
-  [/length_error|(in)?valid range/, N_("a size is negative, or a range ends before it begins")],
-  [/empty (vector|container)/, N_("an element was taken from an empty container")],
-  [/bad_alloc/, N_("the memory is used up, perhaps by an endless loop")],
-];
 
 const accident = (kind, why, calls) => ({
   kind,

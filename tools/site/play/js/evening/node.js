@@ -82,7 +82,8 @@ export class ReaderNode {
     this.printed = withoutMisuse(this.printed).replace(ASSERTION, "");
     const [, violated] = ASSERTION.exec(this.#lastPrinted) ?? [];
     return (
-      misuseIn(this.#lastPrinted, calls) ?? crashed(violated ?? describeTrap(error.message), calls)
+      misuseIn(this.#lastPrinted, calls) ??
+      crashed(violated ?? describeTrap(error.message, this.#lastPrinted), calls)
     );
   }
 }

@@ -15,6 +15,11 @@ const INVARIANT = /^(?:.*?(code\x2f\S+:\d+): )?broken invariant: (.*)/;
 const VALUES =
   /^(?:(?:Expected|Value of:|The difference between|Failed$| {2}|.* evaluates to ).*\n)*(?:With diff:\n(?:[-+@ ].*\n)*)?/m;
 
+// The message of a helper that returns testing::AssertionFailure().
+const OF_HELPER = /^ {2}Actual: false \((?!the error ")(.*)\)$/m;
+// What tools/book/wasm/listings/failure_details.hpp says for any Result without a value.
+const MISSING_VALUE = /^a call at or after this line must succeed/;
+
 // A matcher describes its expectation, and sometimes the mismatch, on several lines.
 const MATCHER =
   /^(Value of: .*)\nExpected: ([^]*?)\n( {2}Actual: .*)(?:\n(?:and |element #|matcher #).*)*/;
@@ -42,7 +47,10 @@ function shortened(lines) {
   return all.length > LINES_PER_CHECK ? [...all.slice(0, LINES_PER_CHECK), "…"] : all;
 }
 
-/** Parses one failed check of a test, or the reason for its crash: {place, sentence, details}. */
+/**
+ * Parses one failed check of a test, or the reason for its crash: {place, sentence, details,
+ * isMinor}. A minor sentence does not say which rule the code broke.
+ */
 function checkOf(text) {
   const [head, ...rest] = text.trimEnd().split("\n");
   const [, at, rule] = INVARIANT.exec(head) ?? [];
@@ -58,21 +66,29 @@ function checkOf(text) {
   const [values] = VALUES.exec(body);
   const isNew = (line) => line && !values.includes(`the error "${line}"`);
   const message = body.slice(values.length).split("\n").filter(isNew);
-  const sentence = isSentence(message[0] ?? "") ? message.shift() : undefined;
+  const sentence = isSentence(message[0] ?? "")
+    ? message.shift()
+    : OF_HELPER.exec(values)?.slice(1).find(isSentence);
   const cases = [...trace.matchAll(/^\S+:\d+: (.*)/gm)].map(([, name]) =>
     _("in the case: {name}", { name }),
   );
-  return { place, sentence, details: shortened([...failure(values), ...message, ...cases]) };
+  const seen = failure(sentence ? values.replace(` (${sentence})`, "") : values);
+  const details = shortened([...seen, ...message, ...cases]);
+  return { place, sentence, details, isMinor: MISSING_VALUE.test(sentence) };
 }
 
+const explains = ({ sentence, isMinor }) => sentence && !isMinor;
+
 /** A loop repeats a check, so each place counts once. A check with a sentence comes first. */
-function checksOf({ how, message, failures = [] }) {
+function checksOf({ how, message, failures = [], death }) {
+  if (death) return { checks: [death], first: death };
   const hasEnding = how !== "failed" || !failures.length;
   const byPlace = new Map();
   for (const check of [...failures, ...(hasEnding ? [message] : [])].map(checkOf))
-    if (!byPlace.has(check.place)) byPlace.set(check.place, check);
+    if (!byPlace.has(check.place) || (explains(check) && !explains(byPlace.get(check.place))))
+      byPlace.set(check.place, check);
   const all = [...byPlace.values()];
-  const best = all.find(({ sentence }) => sentence) ?? all[0];
+  const best = all.find(explains) ?? all.find(({ sentence }) => sentence) ?? all[0];
   // After an explained failure, a bare one is usually just its consequence.
   const useful = all.filter(({ sentence }, at) => sentence || at === 0 || !best.sentence);
   const chosen = [...new Set([best, ...useful])].slice(0, CHECKS_PER_TEST);
@@ -86,6 +102,7 @@ function checksOf({ how, message, failures = [] }) {
 export function ranked(failed) {
   const merits = ({ isOfBug, how, checks, first, isPlayed }) => [
     isOfBug,
+    explains(checks[0]),
     checks[0].sentence,
     how !== "crashed",
     first.sentence,

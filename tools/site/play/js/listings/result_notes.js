@@ -3,7 +3,7 @@
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
 import { TracePlayer } from "../animation/player.js";
 import { button, make } from "../dom.js";
-import { platformNote, shortName, textIn, unexecuted } from "./tests.js";
+import { isOfFill, platformNote, shortName, textIn, unexecuted } from "./tests.js";
 
 const region = (label, text) =>
   make("pre", { role: "region", "aria-label": label, tabindex: "0" }, text);
@@ -86,9 +86,9 @@ export class ResultNotes {
     this.#player.go(this.#player.run.last.number);
     const watch = () => {
       box.open = true;
-      for (const part of [box, this.#player.controls.bar])
-        part.scrollIntoView({ block: "nearest" });
+      box.classList.add("is-watched");
       this.#player.play();
+      for (const part of [box, this.#player.failure]) part.scrollIntoView({ block: "nearest" });
     };
     this.#above.append(button(_("Watch the failing run"), watch, { class: "listing-watch" }));
   }
@@ -111,7 +111,7 @@ export class ResultNotes {
   }
 
   /** Says which code was tested, and what a pass does not show. */
-  #scope({ passed }, pack, files, edited) {
+  #scope({ passed, tests }, pack, files, edited) {
     const { functions, threads } = this.chapter;
     const missed = edited.flatMap((path) =>
       unexecuted(functions[path], textIn(pack, path), files[path]),
@@ -120,9 +120,13 @@ export class ResultNotes {
       edited.length
         ? _("The run included your edits of {files}.", { files: listed(edited.map(shortName)) })
         : _("You have not edited the code."),
-      _("Only this chapter's tests ran."),
+      tests.some(({ name, how }) => isOfFill(pack, name) && how !== "stopped")
+        ? _("Only the tests of this chapter and of its Fill exercise ran.")
+        : _("Only this chapter's tests ran."),
       missed.length &&
-        _("These tests never execute {names}, which you changed.", { names: listed(missed) }),
+        _("The chapter's tests never execute {names}, which you changed.", {
+          names: listed(missed),
+        }),
       passed &&
         threads &&
         _("The page simulates the threads, and tries only some of their interleavings."),

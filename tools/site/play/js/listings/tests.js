@@ -17,11 +17,12 @@ import { ranked, reportOf, sourceOf } from "./failures.js";
 import { traceOf } from "./recorded_run.js";
 
 // A failure in a test's output: see tools/book/wasm/listings/failure_details.hpp.
-const PRINTED_FAILURE = /(code\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
+const PRINTED_FAILURE = /((?:code|exercises)\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
 const RECORDINGS = 4; // the failed tests that may run again in search of a run to play
 const FAILED = ["failed", "crashed", "hung"];
 
 export const textIn = ({ files }, path) => new TextDecoder().decode(files.get(path));
+export const isOfFill = ({ manifest }, name) => manifest.fillTests?.includes(name);
 export const shortName = (path) => path.replace(/^code\x2f/, "");
 
 /** Returns a file's text with a deliberate bug. Deleted lines become comments, to stay visible. */
@@ -35,7 +36,8 @@ export function withBug(text, { line, before, after }) {
 /**
  * Runs the tests that GoogleTest's `filter` selects, beginning with the test named `first`. `built`
  * is the result of Builder.build, and `start(bytes)` returns a Program. `omitted` are the test
- * files that the pack lacks for this filter.
+ * files that the pack lacks for this filter. The tests of Fill exercises run last, and only without
+ * `filter` and `first`, because a command and a deliberate bug must do what the chapter says.
  *
  * Returns {passed, headline, lines, fold, tests, isCaught, said, diagnostics, order, leading,
  * trace}. Each of the `tests` is {name, how, said}. `isCaught` says that the test `first` failed
@@ -56,8 +58,10 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
   const program = start(built.programs[0].bytes);
   const isFirst = (name) => declaredName(name) === first;
   try {
-    const all = await names(program, PATIENT, filter);
+    const selected = await names(program, PATIENT, filter);
+    const all = selected.filter((name) => !isOfFill(pack, name));
     all.sort((one, other) => isFirst(other) - isFirst(one));
+    if (!filter && !first) all.push(...selected.filter((name) => isOfFill(pack, name)));
     const tests = await runEach(program, pack, all, tell);
     const candidates = ranked(
       tests
@@ -140,17 +144,42 @@ async function runWithDeaths(program, name, files) {
   if (test.how !== "passed") return test;
   if (test.isSkipped) return { ...test, how: "skipped" };
   const [properties] = JSON.parse(first.report).testsuites[0].testsuite;
+  let result = test;
   for (let number = 0; `death${number}` in properties; number += 1) {
     const [, place, pattern] = /^(\S+) (.*)/s.exec(properties[`death${number}`]);
     const env = { DEATH_STATEMENT: number };
     const done = await program.run({ args: [`--gtest_filter=${name}`], files, env }, PATIENT.test);
     if (!done.late && done.code !== 0 && new RegExp(pattern).test(done.said)) continue;
-    const why = _("this statement should abort the program with “{pattern}”, but it did not", {
+    const death = { place, ...wrongDeath(done, pattern) };
+    const failed = { ...test, how: done.late ? "hung" : "failed", death };
+    if (!death.isMinor) return failed;
+    if (result === test) result = failed; // a later statement may not abort at all
+  }
+  return result;
+}
+
+/** Describes what a statement did instead of aborting with `pattern`, as a check of failures.js. */
+function wrongDeath(done, pattern) {
+  const [, words] = /broken invariant: (.*)/.exec(done.said ?? "") ?? [];
+  if (words) {
+    const sentence = _("this statement aborts the program as it should, but with other words");
+    const details = [
+      _("the test expects: {pattern}", { pattern }),
+      _("the program printed: {words}", { words }),
+    ];
+    return { sentence, details, isMinor: true };
+  }
+  if (done.fell) {
+    const sentence = _("this statement ends the program, but not with the message “{pattern}”", {
       pattern,
     });
-    return { ...test, how: done.late ? "hung" : "failed", message: `${place}\n${why}` };
+    return { sentence, details: linesOf(lastWords(done)) };
   }
-  return test;
+  const sentence = _("this statement should abort the program with “{pattern}”, but it did not", {
+    pattern,
+  });
+  const late = _("it did not finish in {seconds} s", { seconds: PATIENT.test });
+  return { sentence, details: done.late ? [late] : [] };
 }
 
 /** Adds the checks that failed before a test crashed, which often explain the crash. */
