@@ -16,7 +16,7 @@ from book.common import local_http, polling, process
 from book.common.refusal import Refusal
 from book.lab.cluster import members, older
 from book.lab.cluster.members import Member
-from book.own import bodies, cluster, driver, folder, run_tests, steps, stubbing
+from book.own import bodies, cluster, confined, driver, folder, run_tests, steps, stubbing
 from book.own.folder import Folder
 from book.own.watching import DriverWatch, OwnWatch
 from weave import story
@@ -27,6 +27,22 @@ KEY, VALUE = "/kv/color", ' sky "blue"\n蓝'
 MAX_SECONDS = 60  # correct code can go without a leader for several election timeouts
 # The mistake begins after the first election, so that every experiment starts with one leader.
 VOTES_TWICE = "return vote() == kNone || (vote() != id() && raftLog().lastIndex() > 0);"
+# Each member changes the end of a long put in its own way, and sends and prints far too much.
+CORRUPTS_AND_FLOODS = """
+  for (auto& entry : m.entries) {
+    if (entry.data.size() > 0) entry.data = std::string(entry.data.view()) + hex(id());
+  }
+  info(std::string(1'100'000, 'x'));
+  heardFromLeader(m.from);
+  const auto last = raftLog_.maybeAppend(
+      {.term = m.term, .prev = {.term = m.logTerm, .index = m.index}, .entries = m.entries},
+      m.commit);
+  if (!last) return rejectAppend(m);
+  send({.type = MessageType::MsgAppResp, .to = m.from, .index = *last});
+  for (Index i = 0; i < 1'500; ++i)
+    send({.type = MessageType::MsgVoteResp, .to = m.from, .term = m.term, .index = i,
+          .reject = true});
+"""
 # Runs with the tools of an earlier release.
 START_TREE = """
 import pathlib, sys
@@ -38,15 +54,20 @@ steps.begin(pathlib.Path(sys.argv[1]), story.load().stage(sys.argv[2]), True)
 
 
 def one_stage(_: Context) -> Outcome:
-    """Runs a tree at COMMIT: with its stubs, with the book's code, and with two mistakes."""
+    """Runs a tree at COMMIT: with its stubs, with the book's code, and with mistakes."""
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         own, _changes = steps.begin(Path(scratch), story.load().stage("COMMIT"), True)
         outcomes = [_run(own, partial(_await_notice, "which you have not written yet"))]
         _fill(own)
-        outcomes.append(_run(own, _correct_code, _bad_requests))
+        outcomes.append(_run(own, _correct_code, _bad_requests, _full_event_files))
         _plant(own, "code/raft/raft_election.cpp", "raft::Raft::canVoteFor", VOTES_TWICE)
         _plant(own, "code/raft/log.cpp", "raft::RaftLog::isUpToDate", "return true;")
-        return combined([*outcomes, _run(own, _two_leaders, _lost_key)])
+        outcomes.append(_run(own, _two_leaders, _lost_key))
+        for path in ("code/raft/raft_election.cpp", "code/raft/log.cpp"):
+            own.write(path, own.book()[path])
+        append = "raft::Raft::handleAppendEntries"
+        _plant(own, "code/raft/raft_append.cpp", append, CORRUPTS_AND_FLOODS)
+        return combined([*outcomes, _run(own, _different_entries)])
 
 
 def every_stage(_: Context) -> Outcome:
@@ -55,11 +76,12 @@ def every_stage(_: Context) -> Outcome:
 
 
 def released_trees(_: Context) -> Outcome:
-    """Runs trees that the tools of the last release without `own run` have created."""
-    if not (tree := older.last_stage_tree(older.SIXTH)):
-        return Outcome(skipped=f"this clone lacks commit {older.SIXTH[:8]}")
-    source = tree.with_name("source")
-    return combined(_released(source, stage) for stage in ("ELECTION", "COMMIT", "READY"))
+    """Runs trees that the tools of earlier releases have created."""
+    return combined(
+        _released(commit, stage)
+        for commit in (older.SIXTH, older.SEVENTH)
+        for stage in ("ELECTION", "COMMIT", "READY")
+    )
 
 
 def _at_stage(stage: Stage) -> Outcome:
@@ -69,7 +91,10 @@ def _at_stage(stage: Stage) -> Outcome:
         return _run(own, _correct_code)
 
 
-def _released(source: Path, stage: str) -> Outcome:
+def _released(commit: str, stage: str) -> Outcome:
+    if not (tree := older.last_stage_tree(commit)):
+        return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
+    source = tree.with_name("source")
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         done = process.run([sys.executable, "-c", START_TREE, scratch, stage], cwd=source)
         if not done.ok:
@@ -118,14 +143,48 @@ def _correct_code(watch: OwnWatch) -> None:
         _two_campaign(watch)
         _outdated_member_campaigns(watch)
     else:
-        _put(watch, _settled(watch)[0])
+        _catches_up_by_snapshot(watch)
     watch.act("kill", _settled(watch)[0])
     _read(watch)
     for action in ("kill", "start"):
         for member in watch.members:
             watch.act(action, member)
     _read(watch)
+    _all_applied(watch)
+
+
+def _catches_up_by_snapshot(watch: OwnWatch) -> None:
     _settled(watch)
+    for member in watch.members:
+        watch.act("kill", member)
+        member.command += ["--snapshot-count", "5"]
+    *majority, outdated = watch.members
+    for member in majority:
+        watch.act("start", member)
+    for _ in range(48):  # a leader keeps up to 32 MiB of entries for slow followers
+        members.request(_settled(watch)[0], "PUT", "/kv/large", b"x" * confined.MB)
+    _put(watch, _settled(watch)[0])
+    watch.act("start", outdated)
+    _all_applied(watch)
+    if b"restored snapshot" not in outdated.log.read_bytes():
+        raise Refusal(f"{outdated.name} caught up without a snapshot")
+
+
+def _full_event_files(watch: OwnWatch) -> None:
+    """A member replaces a full file of events, even after a kill has cut the last line short."""
+    files = [member.folder.with_suffix(".events") for member in _settled(watch)]
+    for member in watch.members:
+        watch.act("kill", member)
+    watch.current_state()
+    term = max(watch.leaders)
+    for file in files:
+        file.write_bytes(file.read_bytes() + b"{" * confined.MB)
+    for member in watch.members:
+        watch.act("start", member)
+    _await(watch, lambda: max(watch.leaders) > term, "a new term")
+    _settled(watch)
+    if any(file.stat().st_size > confined.MB for file in files):
+        raise Refusal("a full file of events was not replaced")
 
 
 def _two_leaders(watch: OwnWatch) -> None:
@@ -136,6 +195,19 @@ def _two_leaders(watch: OwnWatch) -> None:
 def _lost_key(watch: OwnWatch) -> None:
     _outdated_member_campaigns(watch)
     _await_notice("The put of “color” is lost", watch)
+
+
+def _different_entries(watch: OwnWatch) -> None:
+    _await(watch, lambda: bool(watch.leaders), "a leader")
+
+    def is_reported() -> bool:
+        for member in watch.members:  # the flood can delay or lose a put
+            member.send_request(KEY, "PUT", "x" * 1000)
+        return any("INV-COMMIT-4" in notice.detail for notice in watch.notices)
+
+    _await(watch, is_reported, "INV-COMMIT-4")
+    if any(member.log.stat().st_size > confined.MAX_LOG_BYTES for member in watch.members):
+        raise Refusal("a member's log has exceeded its limit")
 
 
 def _bad_requests(watch: OwnWatch) -> None:
@@ -201,6 +273,17 @@ def _settled(watch: OwnWatch) -> list[Member]:
 
     leader = polling.until(agreed_leader, "for a leader", MAX_SECONDS, interval=0.2)
     return sorted((one for one in watch.members if one.is_up), key=lambda one: one.name != leader)
+
+
+def _all_applied(watch: OwnWatch) -> None:
+    """Waits until all members have applied the same index, so that the page has compared them."""
+
+    def are_level() -> bool:
+        statuses = [card["status"] for card in watch.current_state()["members"]]
+        return all(statuses) and len({status["applied"] for status in statuses}) == 1
+
+    _await(watch, are_level, "all members to apply the log")
+    _settled(watch)
 
 
 def _await_notice(text: str, watch: OwnWatch) -> None:

@@ -17,13 +17,15 @@ from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.lab.cluster import members, notices, show
 from book.own import driver, report, run_tests
+from book.own.confined import ConfinedMember
 from book.own.folder import Folder
-from book.own.watching import DriverWatch, OwnWatch
+from book.own.watching import DriverWatch, OwnWatch, RaftkvWatch
 from weave import story
 from weave.locks import exclusive
 
 MEMBERS = 3
 POLL_SECONDS = 0.5
+MAX_TERMS_PER_POLL = 5  # the number of newest terms whose leaders are printed
 
 
 def run(own: Folder, port: int | None, first_client_port: int) -> None:
@@ -44,14 +46,15 @@ def run(own: Folder, port: int | None, first_client_port: int) -> None:
         with suppress(KeyboardInterrupt), started(watch, program, client_ports, data):
             threading.Thread(target=server.serve_forever, daemon=True).start()
             terminal.line("\n".join(["", *watch.about]))
-            show.print_curl_instructions(watch.members, server.server_port)
+            can_commit = not driver.no_commit_text(own.stage)
+            show.print_curl_instructions(watch.members, server.server_port, can_commit)
             terminal.line(f"  Their logs are in {shown(data)}.\n")
             _narrate(watch)
     terminal.line("\nAll members have stopped. The next run starts with an empty store.")
 
 
 def watch_of(own: Folder) -> OwnWatch:
-    return (DriverWatch if own.stage in driver.stages() else OwnWatch)(own, list(_about(own)))
+    return (DriverWatch if own.stage in driver.stages() else RaftkvWatch)(own, list(_about(own)))
 
 
 def build(mirror: run_tests.Mirror, progress: cmake.Tell | None = None) -> Path:
@@ -78,7 +81,8 @@ def started(watch: OwnWatch, program: Path, client_ports: list[int], data: Path)
     members.must_be_free(client_ports)  # another run may have begun to use `data` during the build
     shutil.rmtree(data, ignore_errors=True)
     copy = data / program.name  # a later build must not change what a restarted member runs
-    watch.members = members.of(copy, [*map(members.Address, client_ports)], data)
+    configured = members.of(copy, [*map(members.Address, client_ports)], data)
+    watch.members = [ConfinedMember(**vars(member)) for member in configured]
     shutil.copy(program, copy)
     try:
         for number, member in enumerate(watch.members, 1):
@@ -121,7 +125,8 @@ def _about(own: Folder) -> Iterator[str]:
 
 
 def _narrate(watch: OwnWatch) -> None:
-    """Prints each new leader and notice. Ends if all members crash before one is elected."""
+    """Prints each new leader and notice. Ends if all members crash before one is elected, or
+    if the history is full."""
     printed: set[str] = set()
     while True:
         time.sleep(POLL_SECONDS)
@@ -130,7 +135,7 @@ def _narrate(watch: OwnWatch) -> None:
             watch.current_state()
             elections = [
                 notices.Notice(f"{name} leads term {term}.", is_failure=False)
-                for term, names in sorted(watch.leaders.items())
+                for term, names in sorted(watch.leaders.items())[-MAX_TERMS_PER_POLL:]
                 for name in sorted(names)
             ]
             current = elections + watch.notices
@@ -140,6 +145,11 @@ def _narrate(watch: OwnWatch) -> None:
                 for text in filter(None, (notice.detail, *notice.messages)):
                     terminal.line(f"    {text}")
         printed = {notice.title for notice in current}
+        if watch.is_full():
+            raise Refusal(
+                "the run has ended, because it has more elections or entries than can be checked",
+                "look for code that campaigns or appends endlessly, and run ./book own check",
+            )
         if all_crashed and not elections:
             raise Refusal(
                 "all members crashed before one was elected",

@@ -8,6 +8,7 @@ import signal
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import replace
+from pathlib import Path
 from typing import Any
 
 from book.common.paths import shown
@@ -15,9 +16,12 @@ from book.lab.cluster.members import Member
 from book.lab.cluster.notices import Notice
 from book.lab.cluster.watching import Watch
 from book.own.folder import Folder
+from book.own.history import STATE_MACHINE_SAFETY, Event, History
 
 STUB_MESSAGE = re.compile(r"yours to write: .*, (.+)")  # printed by yours.hpp
-Event = dict[str, Any]
+# Forgetting a part of the history could hide a violation, so a run ends at these limits.
+MAX_TERMS = 5000
+MAX_RECORDS = 200_000
 
 
 class OwnWatch(Watch):
@@ -27,6 +31,10 @@ class OwnWatch(Watch):
         super().__init__([])
         self.own, self.about = own, about
         self.stubs = {name: f"{shown(own.path / path)}:{line}" for path, line, name in own.stubs()}
+
+    def is_full(self) -> bool:
+        """Whether the history against which the invariants are checked has reached its limit."""
+        return len(self.leaders) > MAX_TERMS
 
     def current_state(self) -> dict[str, Any]:
         return super().current_state() | {
@@ -43,6 +51,34 @@ class OwnWatch(Watch):
         return replace(notice, detail=detail)
 
 
+class RaftkvWatch(OwnWatch):
+    """Follows raftkv, which reports no entries, but a hash of its store at its applied index."""
+
+    def __init__(self, own: Folder, about: list[str]) -> None:
+        super().__init__(own, about)
+        self.hashes: dict[int, tuple[str, str]] = {}  # the first member and its hash, by index
+
+    def is_full(self) -> bool:
+        return super().is_full() or len(self.hashes) > MAX_RECORDS
+
+    def note_status(self, name: str, status: dict[str, Any]) -> None:
+        super().note_status(name, status)
+        # A flood of messages can push an election out of the events that raftkv keeps.
+        if status["raftState"] == "StateLeader":
+            self.note_leader(name, status["term"])
+        if not (state := status.get("stateHash")):
+            return
+        first, expected = self.hashes.setdefault(state["applied"], (name, state["hash"]))
+        if state["hash"] != expected:
+            names = " and ".join(sorted({first, name}))
+            notice = Notice(
+                f"{names} had different stores at index {state['applied']}.",
+                f"Either different entries were applied, which violates {STATE_MACHINE_SAFETY}, "
+                "or the code that updates, restores or hashes the store is wrong.",
+            )
+            self.report("entries", 0, notice)
+
+
 class DriverWatch(OwnWatch):
     """Follows members that run with the driver, whose events are defined in driver/events.hpp."""
 
@@ -51,8 +87,10 @@ class DriverWatch(OwnWatch):
     def __init__(self, own: Folder, about: list[str]) -> None:
         super().__init__(own, about)
         self.bytes_read: dict[str, int] = {}  # of each member's file of events
-        self.elected: list[Event] = []
-        self.applied: dict[int, Event] = {}  # the first report of each index
+        self.history = History()
+
+    def is_full(self) -> bool:
+        return super().is_full() or self.history.size > MAX_RECORDS
 
     def act(self, action: str, member: Member) -> None:
         if action != "campaign":
@@ -64,39 +102,29 @@ class DriverWatch(OwnWatch):
 
     def new_events(self, member: Member) -> Iterator[Event]:
         self.names[str(self.members.index(member) + 1)] = member.name
-        with suppress(FileNotFoundError), member.folder.with_suffix(".events").open("rb") as file:
+        full = member.folder.with_suffix(".events.full")
+        if full.exists():
+            yield from self._parse(member, self._unread(member, full))
+            self.bytes_read[member.name] = 0
+            full.unlink()
+        unread = self._unread(member, member.folder.with_suffix(".events"))
+        if not full.exists():  # otherwise `unread` may already be from the next file
+            yield from self._parse(member, unread)
+
+    def _unread(self, member: Member, path: Path) -> bytes:
+        with suppress(FileNotFoundError), path.open("rb") as file:
             file.seek(self.bytes_read.get(member.name, 0))
-            while (line := file.readline()).endswith(b"\n"):
-                self.bytes_read[member.name] = file.tell()
-                with suppress(ValueError):  # a kill can cut a line short
-                    yield json.loads(line)
+            return file.read()
+        return b""
+
+    def _parse(self, member: Member, unread: bytes) -> Iterator[Event]:
+        for line in unread.split(b"\n")[:-1]:
+            self.bytes_read[member.name] = self.bytes_read.get(member.name, 0) + len(line) + 1
+            with suppress(ValueError):  # a kill can cut a line short
+                yield json.loads(line)
 
     def record(self, event: Event) -> None:
-        """Also checks Leader Completeness. An election and a commit may be read in either order,
-        because different members report them."""
-        super().record(event)
-        if event["kind"] == "apply" and event["index"] not in self.applied:
-            self.applied[event["index"]] = event
-            for leader in self.elected:
-                self._check_log(leader, event)
-        elif event.get("state") == "StateLeader":
-            self.elected.append(event)
-            for entry in self.applied.values():
-                self._check_log(event, entry)
-
-    def _check_log(self, leader: Event, entry: Event) -> None:
-        """Reports a leader that lacks a put which a member applied in an earlier term."""
-        index = entry["index"]
-        if leader["term"] <= entry["term"] or leader["log"][index - 1 : index] == [
-            entry["entryTerm"]
-        ]:
-            return
-        if put := re.match(r"\S+ PUT /kv/(\S+)", bytes(entry["data"]).decode(errors="replace")):
-            notice = Notice(
-                f"The put of “{put[1]}” is lost: {leader['by']} became the leader of term "
-                f"{leader['term']} without the committed entry {index}.",
-                "That violates Leader Completeness: a leader has every entry that was committed in "
-                "an earlier term. The property depends on INV-ELECTION-3 (voters compare logs), "
-                "and on committing only what a majority has stored.",
-            )
-            self.violations.setdefault(("log", leader["term"]), notice)
+        for violation in self.history.add(event):
+            self.report(*violation)
+        if event["kind"] != "apply":  # the chart shows neither entries nor logs
+            super().record({name: value for name, value in event.items() if name != "log"})

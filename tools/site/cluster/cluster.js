@@ -78,6 +78,14 @@ function notice({ title, detail, messages, is_failure: isFailure }) {
   );
 }
 
+// Only violations go above the members: other notices keep changing, and would move the buttons.
+function showNotices(notices) {
+  const known = box("violations").children.length;
+  fill("violations", notices.filter((one) => one.is_violation).map(notice));
+  fill("notices", notices.filter((one) => !one.is_violation).map(notice));
+  box("violations").children[known]?.scrollIntoView({ block: "nearest" });
+}
+
 function showOwn(own) {
   box("own").hidden = !own;
   if (!own) return;
@@ -169,7 +177,7 @@ async function poll() {
   shown = now;
   const { members, trace, store, migration, own, notices = [], actions = [] } = state;
   showOwn(own);
-  fill("notices", notices.map(notice));
+  showNotices(notices);
   showStore(store);
   showMigration(migration);
   const words = migration ? `${migration.step}.` : sentence(members);

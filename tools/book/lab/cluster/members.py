@@ -17,7 +17,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from http.client import HTTPException
 from pathlib import Path
-from typing import Any
+from typing import Any, ClassVar
 
 from book.common import local_http, polling, process
 from book.common.paths import shown
@@ -78,6 +78,8 @@ class Member:
     command: list[str | Path]
     child: subprocess.Popen[bytes] | None = field(default=None)
     crashes: list[str] = field(default_factory=list)  # the exit messages of earlier crashes
+    exceeded: str = ""  # the limit for which the process was killed, such as "500 MB of memory"
+    max_response_bytes: ClassVar[int | None] = None
 
     @property
     def log(self) -> Path:
@@ -117,7 +119,7 @@ class Member:
         request = urllib.request.Request(self.client + path, data, method=method)
         with suppress(OSError, ValueError, HTTPException):
             with local_http.urlopen(request, timeout=1) as response:
-                return json.loads(response.read())
+                return json.loads(response.read(self.max_response_bytes))
         return None
 
 

@@ -10,6 +10,7 @@ from book.lab.cluster.members import Member
 
 MAX_LOG_LINES = 6  # shown per member
 MAX_LOG_BYTES = 4000  # read from the end of a log
+MAX_LINE_CHARACTERS = 400  # shown from the end of a line
 PATIENCE_SECONDS = 10  # how long a leader or a response may be missing without a notice
 
 
@@ -19,6 +20,7 @@ class Notice:
     detail: str = ""
     messages: tuple[str, ...] = ()  # lines of the members' logs
     is_failure: bool = True  # false if correct code can also cause the notice
+    is_violation: bool = False  # true if the notice reports a violated invariant
 
 
 def ending(member: Member) -> str:
@@ -26,15 +28,19 @@ def ending(member: Member) -> str:
     if member.is_up or not member.child:
         return ""
     endings = {-signal.SIGKILL: "killed", -signal.SIGTERM: "stopped", 0: "stopped"}
-    return endings.get(member.child.returncode, "crashed")
+    return "crashed" if member.exceeded else endings.get(member.child.returncode, "crashed")
 
 
 def last_messages(member: Member) -> tuple[str, ...]:
     with suppress(OSError), member.log.open("rb") as log:
         log.seek(max(0, member.log.stat().st_size - MAX_LOG_BYTES))
         lines = log.read(MAX_LOG_BYTES).decode(errors="replace").splitlines()
-        return tuple(f"{member.name}: {line}" for line in lines[-MAX_LOG_LINES:])
+        return tuple(f"{member.name}: {_shortened(line)}" for line in lines[-MAX_LOG_LINES:])
     return ()
+
+
+def _shortened(line: str) -> str:
+    return line if len(line) <= MAX_LINE_CHARACTERS else "…" + line[-MAX_LINE_CHARACTERS:]
 
 
 def exited(member: Member) -> Notice:
@@ -42,6 +48,8 @@ def exited(member: Member) -> Notice:
     code, how = member.child.returncode, ending(member)
     cause = f"the signal “{signal.strsignal(-code)}”" if code < 0 else f"exit status {code}"
     detail = f"Its process ended with {cause}."
+    if member.exceeded:
+        detail = f"It was killed for using more than {member.exceeded}. Look for an endless loop."
     return Notice(f"{member.name} has {how}.", detail, last_messages(member), how == "crashed")
 
 

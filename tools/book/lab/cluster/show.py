@@ -56,14 +56,14 @@ def run(
     server = ports.open_at(port, PORT, partial(listen, watch))
     install.ensure("cluster-etcd" if use_etcd else "cluster")
     program = _build("raftetcd" if use_etcd else "raftkv", optimised)
-    examples = _with_etcdctl if use_etcd else _with_curl
     cluster = members.of(program, [*map(members.Address, client_ports)], folder.resolve())
     watch.members = cluster
     try:
         with terminal.Step(f"Starting {nodes} members"):
             members.begin(cluster)
         threading.Thread(target=server.serve_forever, daemon=True).start()
-        _print_instructions(cluster, server.server_port, examples(cluster))
+        examples = _with_etcdctl(cluster) if use_etcd else _with_curl(cluster)
+        _print_instructions(cluster, server.server_port, examples)
         while True:
             time.sleep(3600)
     except KeyboardInterrupt:
@@ -105,15 +105,11 @@ def _install_hint(command: str, package: str) -> list[str]:
     return [] if shutil.which(command) else [f"sudo apt-get install {package}"]
 
 
-def _with_curl(cluster: list[members.Member]) -> list[str]:
+def _with_curl(cluster: list[members.Member], can_commit: bool = True) -> list[str]:
     one, other = cluster[0].client, cluster[-1].client
     curl = "curl --noproxy 127.0.0.1" if local_http.has_proxy(os.environ) else "curl"
-    return [
-        *_install_hint("curl", "curl"),
-        f"{curl} -X PUT -d blue {one}/kv/color",
-        f"{curl} {other}/kv/color",
-        f"{curl} {one}/status",
-    ]
+    keys = [f"{curl} -X PUT -d blue {one}/kv/color", f"{curl} {other}/kv/color"]
+    return [*_install_hint("curl", "curl"), *(keys if can_commit else []), f"{curl} {one}/status"]
 
 
 def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
@@ -136,8 +132,8 @@ def _announce_page(port: int) -> None:
     terminal.line()
 
 
-def print_curl_instructions(cluster: list[members.Member], port: int) -> None:
-    _print_instructions(cluster, port, _with_curl(cluster))
+def print_curl_instructions(cluster: list[members.Member], port: int, can_commit: bool) -> None:
+    _print_instructions(cluster, port, _with_curl(cluster, can_commit))
 
 
 def _print_instructions(cluster: list[members.Member], port: int, lines: list[str]) -> None:

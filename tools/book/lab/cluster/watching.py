@@ -6,8 +6,10 @@ from __future__ import annotations
 import signal
 import threading
 import time
+from collections import deque
 from collections.abc import Iterator
-from dataclasses import asdict
+from dataclasses import asdict, replace
+from itertools import accumulate
 from typing import Any
 
 from book.lab.cluster import notices, revisions
@@ -16,7 +18,9 @@ from book.lab.cluster.notices import Notice
 
 ROWS = 24  # the number of rows in the message diagram
 LOST_AFTER_MICROSECONDS = 500_000  # a message that is not delivered within this time counts as lost
-MAX_VIOLATIONS = 3  # the number of violated invariants that are shown, newest last
+MAX_IN_FLIGHT = 8  # more overlapping messages count as a burst
+EVENTS_PER_MEMBER = 400  # as many as raftkv keeps
+MAX_VIOLATIONS = 3  # the number of violations that are reported for each invariant
 STATES = {
     "StateLeader": "leader",
     "StateCandidate": "candidate",
@@ -47,7 +51,7 @@ class Watch:
         """Polls the members, and returns the state that the page shows."""
         shown = [self._poll(member) for member in self.members]
         self.events.sort(key=lambda event: event["at"])
-        del self.events[:-400]
+        del self.events[: -EVENTS_PER_MEMBER * len(self.members)]
         self.notices = list(self._notices(shown))
         return {
             "members": shown,
@@ -84,11 +88,22 @@ class Watch:
         """Adds an event, and checks that no term has two leaders."""
         self.events.append(event)
         if event["kind"] == "state" and event["state"] == "StateLeader":
-            term = event["term"]
-            self.leaders.setdefault(term, set()).add(event["by"])
-            self._missing_since.pop("leader", None)
-            if len(self.leaders[term]) > 1:
-                self.violations["leaders", term] = notices.two_leaders(term, self.leaders[term])
+            self.note_leader(event["by"], event["term"])
+
+    def note_leader(self, name: str, term: int) -> None:
+        self.leaders.setdefault(term, set()).add(name)
+        self._missing_since.pop("leader", None)
+        if len(self.leaders[term]) > 1:
+            self.report("leaders", term, notices.two_leaders(term, self.leaders[term]))
+
+    def report(self, subject: str, term: int, notice: Notice) -> None:
+        """Keeps the first violations of each invariant, so that one cannot displace another."""
+        if sum(known == subject for known, _ in self.violations) < MAX_VIOLATIONS:
+            self.violations.setdefault((subject, term), replace(notice, is_violation=True))
+
+    def note_status(self, name: str, status: dict[str, Any]) -> None:
+        self.names[status["id"]] = name
+        self.responding.add(name)
 
     def exit_notice(self, member: Member) -> Notice:
         return notices.exited(member)
@@ -96,8 +111,7 @@ class Watch:
     def _poll(self, member: Member) -> dict[str, Any]:
         self.responding.discard(member.name)
         if status := member.send_request("/status"):
-            self.names[status["id"]] = member.name
-            self.responding.add(member.name)
+            self.note_status(member.name, status)
         for event in self.new_events(member):
             self.record(event | {"by": member.name})
         self._note_end(member)
@@ -110,7 +124,7 @@ class Watch:
             self.record({"at": time.time_ns() // 1000, "kind": "crash", "by": member.name})
 
     def _notices(self, cards: list[dict[str, Any]]) -> Iterator[Notice]:
-        yield from list(self.violations.values())[-MAX_VIOLATIONS:]
+        yield from self.violations.values()
         for member, card in zip(self.members, cards, strict=True):
             if card["ending"] not in ("", "killed"):
                 yield self.exit_notice(member)
@@ -132,8 +146,8 @@ class Watch:
         """Returns the last rows of the trace. A message is drawn only if its sender and receiver
         are known, and is drawn as lost if it did not arrive in time."""
         rows: list[dict[str, Any]] = []
-        in_flight: dict[tuple[str, ...], list[str]] = {}
-        arrived = self._arrivals()
+        sends = self._sends()
+        arrived = set(sends.values())
         now = time.time_ns() // 1000
         for number, event in enumerate(self.events):
             kind, lane = event["kind"], event["by"]
@@ -145,18 +159,15 @@ class Watch:
             elif kind in ("crash", "restart"):
                 rows.append({"kind": kind, "lane": lane})
             elif kind == "send" and event["to"] in self.names:
-                key, ident = _key(event), f"m{number}"
+                ident = f"m{number}"
                 sent = {"lane": lane, "to": self.names[event["to"]], "text": event["text"]}
                 rows.append({"kind": "send", "id": ident} | sent)
-                if arrived.get(key, 0) > 0:
-                    arrived[key] -= 1
-                    in_flight.setdefault(key, []).append(ident)
-                elif now - event["at"] > LOST_AFTER_MICROSECONDS:
+                if number not in arrived and now - event["at"] > LOST_AFTER_MICROSECONDS:
                     rows.append({"kind": "drop", "id": ident} | sent)
-            elif kind == "arrive" and in_flight.get(_key(event)):
-                ident = in_flight[_key(event)].pop(0)
+            elif number in sends:
+                ident = f"m{sends[number]}"
                 rows.append({"kind": kind, "lane": lane, "id": ident, "text": event["text"]})
-        last = _last(rows)
+        last = _last(list(_thinned(rows)) if _ends_in_burst(rows) else rows)
         return {
             "title": "Messages between the members",
             "lanes": [self._lane(member, last) for member in self.members],
@@ -173,16 +184,42 @@ class Watch:
         lane = {"id": member.name, "label": member.name, "kind": "node"}
         return lane | ({"state": "down"} if down else {})
 
-    def _arrivals(self) -> dict[tuple[str, ...], int]:
-        count: dict[tuple[str, ...], int] = {}
-        for event in self.events:
-            if event["kind"] == "arrive":
-                count[_key(event)] = count.get(_key(event), 0) + 1
-        return count
+    def _sends(self) -> dict[int, int]:
+        """Maps the position of each arrival in `events` to that of its send. Of several equal
+        sends, an arrival takes the oldest that does not count as lost."""
+        sends: dict[int, int] = {}
+        pending: dict[tuple[str, ...], deque[int]] = {}
+        for number, event in enumerate(self.events):
+            if event["kind"] == "send":
+                pending.setdefault(_key(event), deque()).append(number)
+            elif event["kind"] == "arrive" and (equal := pending.get(_key(event))):
+                lost_before = event["at"] - LOST_AFTER_MICROSECONDS
+                while len(equal) > 1 and self.events[equal[0]]["at"] < lost_before:
+                    equal.popleft()
+                sends[number] = equal.popleft()
+        return sends
 
 
 def _key(event: dict[str, Any]) -> tuple[str, ...]:
     return (event["from"], event["to"], event["text"], str(event["term"]))
+
+
+def _ends_in_burst(rows: list[dict[str, Any]]) -> bool:
+    changes = {"send": 1, "arrive": -1, "drop": -1}
+    in_flight = list(accumulate(changes.get(row["kind"], 0) for row in rows))
+    return max(in_flight[-ROWS:], default=0) > MAX_IN_FLIGHT
+
+
+def _thinned(rows: list[dict[str, Any]]) -> Iterator[dict[str, Any]]:
+    """Keeps one message at a time between two members, so that the last rows hold whole arrows."""
+    drawn: dict[str, set[str]] = {}  # the members of each arrow that has not ended, by ID
+    for row in rows:
+        if row["kind"] == "send":
+            if (pair := {row["lane"], row["to"]}) not in drawn.values():
+                drawn[row["id"]] = pair
+                yield row
+        elif "id" not in row or drawn.pop(row["id"], False):
+            yield row
 
 
 def _last(rows: list[dict[str, Any]]) -> list[dict[str, Any]]:

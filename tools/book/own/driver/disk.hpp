@@ -17,6 +17,8 @@
 
 namespace driver {
 
+constexpr std::size_t kMaxEntries = 100'000;  // stops an endless loop that appends
+
 class Disk {
  public:
   /// Loads the file, if it exists. The voters have the IDs 1 to `voters`.
@@ -42,6 +44,8 @@ class Disk {
     saved_.commit = state.commit;
     if (!entries.empty()) saved_.entries.resize(entries.front().index - 1);
     for (const raftpb::Entry& entry : entries) saved_.entries.push_back(entry);
+    RAFT_CHECK(saved_.entries.size() <= kMaxEntries,
+               "the log has at most 100,000 entries");
 
     // A rename is atomic, so a kill leaves either the old file or the new file.
     const std::string temporary = path_ + ".tmp";

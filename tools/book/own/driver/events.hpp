@@ -3,14 +3,21 @@
 #pragma once
 
 #include <chrono>
+#include <filesystem>
 #include <fstream>
+#include <functional>
 #include <string>
+#include <string_view>
+#include <thread>
 #include <utility>
 
 #include "base/text.hpp"
 #include "raft/ready.hpp"
 
 namespace driver {
+
+constexpr std::streamoff kMaxEventFileBytes = 500'000;
+constexpr std::size_t kRecordedDataBytes = 100;  // a checksum stands for the rest
 
 inline const char* roleName(raft::StateType role) {
   if (role == raft::StateType::StateLeader) return "StateLeader";
@@ -19,12 +26,12 @@ inline const char* roleName(raft::StateType role) {
 
 class Events {
  public:
-  explicit Events(const std::string& path) : file_(path, std::ios::app) {}
+  explicit Events(const std::string& path) : path_(path), file_(path, std::ios::app) {
+    file_ << std::endl;  // a kill may have cut the last line short
+  }
 
-  /// Records a message other than a heartbeat. `kind` is "send" or "arrive".
+  /// Records a message. `kind` is "send" or "arrive".
   void message(const char* kind, const raftpb::Message& m) {
-    using enum raftpb::MessageType;
-    if (m.type == MsgHeartbeat || m.type == MsgHeartbeatResp) return;
     write(kind, m.term,
           base::text(R"("from":")", m.from, R"(","to":")", m.to, R"(","text":")",
                      name(m.type), m.reject ? " reject" : "", "\""));
@@ -43,11 +50,13 @@ class Events {
 
   /// Records that the member applies an entry while it is in `term`.
   void applied(const raftpb::Entry& entry, raftpb::Term term) {
+    const std::string_view data = entry.data.view();
     std::string bytes;
-    for (const char byte : entry.data.view())
+    for (const char byte : data.substr(0, kRecordedDataBytes))
       bytes += base::text(bytes.empty() ? "" : ",", byte & 0xff);
     write("apply", term,
           base::text(R"("index":)", entry.index, R"(,"entryTerm":)", entry.term,
+                     R"(,"checksum":)", std::hash<std::string_view>()(data),
                      R"(,"data":[)", bytes, "]"));
   }
 
@@ -57,8 +66,20 @@ class Events {
     file_ << base::text(R"({"at":)", now / std::chrono::microseconds(1), R"(,"kind":")",
                         kind, R"(","term":)", term, ",", fields, "}\n")
           << std::flush;
+    if (file_.tellp() >= kMaxEventFileBytes) startNextFile();
   }
 
+  // The command deletes a full file after reading it. A member that is a whole file ahead
+  // waits, because dropping an event could hide a violation.
+  void startNextFile() {
+    const std::string full = path_ + ".full";
+    while (std::filesystem::exists(full))
+      std::this_thread::sleep_for(std::chrono::milliseconds(10));
+    std::filesystem::rename(path_, full);
+    file_ = std::ofstream(path_, std::ios::app);
+  }
+
+  std::string path_;
   std::ofstream file_;
   std::pair<raft::StateType, raftpb::Term> last_;
 };

@@ -20,7 +20,7 @@ namespace driver {
 
 constexpr auto kTickInterval = 100ms;
 constexpr auto kPollInterval = 10ms;
-constexpr rlim_t kMaxFileBytes = 100'000'000;  // stops an endless loop that prints
+constexpr rlim_t kMaxFileBytes = 100'000'000;  // limits the saved state
 
 // Set by SIGUSR1, with which the page makes this member campaign.
 volatile std::sig_atomic_t shouldCampaign = 0;
@@ -37,7 +37,7 @@ class Member {
   explicit Member(const Options& options)
       : disk_(options.path + ".state", options.ports.size()),
         events_(options.path + ".events"),
-        network_(options.id, options.ports),
+        network_(options.id, options.ports, events_),
         http_(options.ports.at(options.id - 1)),
         node_({.id = options.id,
                .storage = disk_.storage(),
@@ -60,7 +60,6 @@ class Member {
       store_.proposeWaiting(node_);
       processReady();
       while (const auto m = network_.receive()) {
-        events_.message("arrive", *m);
         std::ignore = node_.step(*m);  // Raft may drop a message, as the network may
         processReady();
       }
@@ -77,10 +76,7 @@ class Member {
       disk_.save(rd.hardState, rd.entries);
       if (rd.softState) role_ = rd.softState->raftState;
       events_.state(role_, node_.term(), disk_.entries());
-      for (const raftpb::Message& m : rd.messages) {
-        events_.message("send", m);
-        network_.send(m);
-      }
+      for (const raftpb::Message& m : rd.messages) network_.send(m);
       for (const raftpb::Entry& entry : rd.committedEntries) {
         events_.applied(entry, node_.term());
         store_.apply(entry);

@@ -46,3 +46,15 @@ def test_the_last_rows_contain_no_arrival_without_its_send():
     odd = [{"kind": "state", "by": "member1", "state": "StateLeader"}]
     rows = watch(*pair * 20, *odd).trace()["events"]
     assert rows[0]["kind"] == "send" and len(rows) == 23
+
+
+def test_bursts_of_messages_still_give_whole_arrows():
+    burst = [message("send", "member1")] * 50 + [message("arrive", "member2")] * 50
+    rows = watch(*burst * 8).trace()["events"]
+    assert [row["kind"] for row in rows] == ["send", "arrive"] * 8
+
+
+def test_a_lost_message_does_not_take_the_arrival_of_its_retry():
+    found = watch(*[message("send", "member1")] * 2, message("arrive", "member2"))
+    found.events[0]["at"] -= 1_000_000
+    assert [row["kind"] for row in found.trace()["events"]] == ["send", "drop", "send", "arrive"]
