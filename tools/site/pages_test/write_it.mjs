@@ -118,7 +118,9 @@ export async function checkWriteIt({ axe, ...tools }) {
     await page.addInitScript(() => {
       delete globalThis.WebAssembly;
       for (const name of ["localStorage", "sessionStorage"])
-        Object.defineProperty(globalThis, name, { value: { getItem: () => null } });
+        Object.defineProperty(globalThis, name, {
+          value: { getItem: () => null, removeItem() {} },
+        });
     });
     await go(CHAPTER);
     await page.locator(SWITCH).check();

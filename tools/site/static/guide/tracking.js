@@ -11,12 +11,13 @@
   const page = document.querySelector(".sidebar-tree a.current")?.dataset.page;
   if (!page) return;
   const isResumed = progress.read().position.page === page;
-  const headings = [
+  // "Write it yourself" changes their order.
+  const headings = () => [
     ...document.querySelectorAll("article :is(section, article)[id] > :is(h2, h3)"),
   ];
 
   function savePosition() {
-    const current = headings.findLast((heading) => {
+    const current = headings().findLast((heading) => {
       const { top, height } = heading.getBoundingClientRect();
       return height > 0 && top < READING_LINE_PX && !heading.closest("details:not([open])");
     });

@@ -4,14 +4,15 @@
   "use strict";
 
   const BLOCKS = "p, pre, li, tr, dt, dd, dl, figcaption, summary, details, div";
+  const MOVED_SOLUTION = ".write-it-step .solution"; // repeats the listing that follows it
   const MIN_LETTERS = 12; // of a shortened quotation
   const SETTLING_MS = 3000;
   const letters = (text) => text.replace(/\P{L}/gu, ""); // a listing's text also has line numbers
 
   /** Returns the innermost block with the text, or with its beginning if the page has changed. */
   function find(section, text) {
-    const all = [...section.querySelectorAll(BLOCKS)].filter((block) =>
-      letters(block.textContent).includes(text),
+    const all = [...section.querySelectorAll(BLOCKS)].filter(
+      (block) => !block.closest(MOVED_SOLUTION) && letters(block.textContent).includes(text),
     );
     const starting = all.filter((block) => letters(block.textContent).startsWith(text));
     const blocks = starting.length ? starting : all;
