@@ -21,7 +21,7 @@ struct Change {
 // The writes of diagrams/stories/mvcc.cpp.
 const std::vector<Change> kChanges = {{"colour", "blue"}, {"size", "small"},
                                       {"colour", "red"},  {"size", "large"},
-                                      {"colour"},         {"colour", "pink"}};
+                                      {"colour"},         {"size", "huge"}};
 const mvcc::KeyRange kAllKeys{.key = "a", .end = "z"};
 
 // A store after kChanges. Store does not list its records, so `index` gets the same

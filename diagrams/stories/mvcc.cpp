@@ -27,8 +27,8 @@ const Line kKept{.name = "kept",
                  .file = "code/mvcc/key_index.cpp",
                  .text = "--kept",
                  .show =
-                     "last.isTombstone = {last.isTombstone}, "
-                     "kept->revision.main = {kept->revision.main}"};
+                     "last.revision.main = {last.revision.main}, "
+                     "kept = begin + {kept - changes_.cbegin()}"};
 
 constexpr Index kFirst = 2, kEnd = 8;
 const mvcc::KeyRange kColour{"colour"};
@@ -97,8 +97,7 @@ void write(Story& story, Store& store) {
   story.startFrom(rowsOf(store));
   EXPECT_EQ(store.deleteRange(kColour), 1);
   story.draw("delete", rowsOf(store));
-  EXPECT_EQ(store.put("colour", "pink"), 7);
-  EXPECT_EQ(store.range(kColour)->at(0), (KeyValue{"colour", 7, 7, 1, "pink"}));
+  EXPECT_EQ(store.put("size", "huge"), 7);
 }
 
 void read(Story& story, const Store& store) {
@@ -118,12 +117,12 @@ void read(Story& story, const Store& store) {
 /// Compacts copies of the store at the tombstone's revision and after it.
 void branch(Story& story, const Store& store) {
   std::vector<Row> rows;
-  for (const auto& [atRev, remaining] : {std::pair{6, 3}, {7, 2}}) {
+  for (const auto& [atRev, remaining] : {std::pair{6, 3}, {7, 1}}) {
     Store copy = store;
     EXPECT_FALSE(copy.compact(atRev));
-    if (atRev == 6) values(kKept, "colour, compaction at 6", 1);
+    values(kKept, text("colour, compaction at ", atRev), 1);
     EXPECT_EQ(copy.size(), remaining);
-    EXPECT_EQ(copy.range({"size"})->at(0).value, "large");
+    EXPECT_EQ(copy.index_.contains("colour"), atRev == 6);
     rows.push_back(bucketRow(copy, store, text("bucket, if compacted at ", atRev)));
     rows.back().above = {pointer("compactRev_", copy.compactRev())};
   }

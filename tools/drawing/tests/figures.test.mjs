@@ -92,7 +92,7 @@ const SENTENCES = [
   ["wal_sectors", { sectors: 0b1110 }, /without an error and ends with entry 1\./],
   ["wal_sectors", { moment: 5, sectors: 0 }, /after the fsync.*entry 4\./],
   ["key_revisions", { read: 5, compact: 0 }, /colour = red and size = large\./],
-  ["key_revisions", { read: 5, compact: 7 }, /has been compacted.*revisions 2, 3, 4 and 6\./],
+  ["key_revisions", { read: 5, compact: 7 }, /has been compacted.*revisions 2, 3, 4, 5 and 6\./],
   ["btree_pages", { damaged: 0b10 }, /Meta page 0 is the only valid one/],
   ["btree_pages", { damaged: 0b11 }, /invalid database/],
   ["btree_pages", { records: 3, lookup: 9 }, /no branch page\. Revision 9 is not in leaf page 3/],
