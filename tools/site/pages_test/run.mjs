@@ -22,6 +22,7 @@ import { checkGuide, checkSharedProgress } from "./guide.mjs";
 import { checkLecture } from "./lecture.mjs";
 import { hasProduct } from "./manifest.mjs";
 import { checkWriteIt, checkWriteItEditors } from "./write_it.mjs";
+import { checkNames, checkTranslatedNames } from "./names.mjs";
 import { checkOffline } from "./offline.mjs";
 import { checkPlayer } from "./play.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
@@ -279,11 +280,13 @@ async function checkEdition() {
   await checkChinese({ check, open, axe, sideways, root });
   await checkLecture({ check, open, browser, root }, "zh/");
   await checkSharedProgress({ check, browser, root });
+  await checkTranslatedNames({ check, browser, root });
   await checkTranslatedTerms({ check, browser, root });
 }
 
 async function checkReading() {
   await checkGuide({ check, axe, browser, root });
+  await checkNames({ check, axe, browser, root });
   await checkTerms({ check, axe, browser, root });
   await checkWriteIt({ check, axe, browser, root });
 }

@@ -43,18 +43,18 @@
     }
     term.setAttribute("aria-describedby", popup.id);
     popup.hidden = false;
-    positionPopup();
+    positionPopup(popup, shown);
   }
 
-  /** Puts the pop-up below the term, or above it if only there it fits into the window. */
-  function positionPopup() {
-    const { left, top, bottom } = shown.getBoundingClientRect();
+  /** Puts a pop-up below the term, or above it if only there it fits into the window. */
+  function positionPopup(box, term) {
+    const { left, top, bottom } = term.getBoundingClientRect();
     const { clientWidth, clientHeight } = document.documentElement;
-    const height = popup.offsetHeight + MARGIN_PX / 2;
+    const height = box.offsetHeight + MARGIN_PX / 2;
     const isAbove = bottom + height > clientHeight && top > height;
-    const x = Math.max(MARGIN_PX, Math.min(left, clientWidth - popup.offsetWidth - MARGIN_PX));
-    popup.style.left = `${scrollX + x}px`;
-    popup.style.top = `${scrollY + (isAbove ? top - height : bottom + MARGIN_PX / 2)}px`;
+    const x = Math.max(MARGIN_PX, Math.min(left, clientWidth - box.offsetWidth - MARGIN_PX));
+    box.style.left = `${scrollX + x}px`;
+    box.style.top = `${scrollY + (isAbove ? top - height : bottom + MARGIN_PX / 2)}px`;
   }
 
   function onHover(element, enter) {
@@ -102,5 +102,6 @@
     if (!popup.contains(target) && !shown?.contains(target)) hide();
   });
   addEventListener("hashchange", hide);
-  addEventListener("resize", () => shown && positionPopup());
+  addEventListener("resize", () => shown && positionPopup(popup, shown));
+  globalThis.BOOK_POSITION_POPUP = positionPopup; // for names.js
 })();

@@ -30,6 +30,7 @@ class Relations:
     """The includes and the partners of the files of one tree."""
 
     def __init__(self, files: dict[str, str]) -> None:
+        self._files = files
         self._includes = {
             path: [header for header in _includes(path, text) if header in files]
             for path, text in files.items()
@@ -42,24 +43,29 @@ class Relations:
         for path, text in files.items():
             candidates = {h for name in _names(text) for h in headers.get(name, ()) if h != path}
             if not candidates.issubset(self._includes[path]):
-                candidates &= self._with_includes([path])
+                candidates &= with_includes(files, [path])
             for header in candidates:
                 self.partners[path].add(header)
                 self.partners[header].add(path)
 
     def context(self, paths: list[str]) -> set[str]:
         """These files, their partners, and every header that any of them includes."""
-        return self._with_includes(set(paths).union(*(self.partners[path] for path in paths)))
+        return with_includes(
+            self._files, set(paths).union(*(self.partners[path] for path in paths))
+        )
 
-    def _with_includes(self, paths: Iterable[str]) -> set[str]:
-        found = set(paths)
-        pending = list(found)
-        while pending:
-            for header in self._includes[pending.pop()]:
-                if header not in found:
-                    found.add(header)
-                    pending.append(header)
-        return found
+
+def with_includes(files: dict[str, str], paths: Iterable[str]) -> set[str]:
+    """These paths, and every one of `files` that they include, directly or not."""
+    found = set(paths)
+    pending = list(found)
+    while pending:
+        path = pending.pop()
+        for header in _includes(path, files[path]):
+            if header in files and header not in found:
+                found.add(header)
+                pending.append(header)
+    return found
 
 
 @lru_cache(maxsize=4096)

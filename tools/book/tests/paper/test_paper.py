@@ -14,6 +14,7 @@ from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.paper import chromium, commands, epub, front, sheets, shelf, tree
 from book.paper.edition import Edition
+from book.paper.pages import text_of
 from book.paper.volume import Volume
 from book.site.editions import LANGUAGE_VARIABLE
 from book.translation import editions
@@ -44,7 +45,7 @@ CHAPTER = """<h1>Title<a class="headerlink" href="#top">§</a></h1>
 <details class="x-fold"><summary>Routine</summary><figure class="excerpt"><figcaption>a.cpp
 <div class="x-tabs"><button>diff</button></div></figcaption><section><pre><code
 ><del class="x-line x-del" data-o="7">  <span class="k">int</span> <span class="n">a</span>;
-</del><ins class="x-line x-add" data-n="7">  long a;
+</del><ins class="x-line x-add" data-n="7">  <a class="x-name" href="#build">long</a> a;
 </ins></code></pre></section></figure></details>
 <article class="exercise" id="exercise-guess"><h3>Guess</h3><raft-exercise><script
 >{"kind": "predict", "files": {"answer.txt": "term __"}, "says": "term 2"}</script></raft-exercise>
@@ -92,6 +93,11 @@ def test_answers_are_at_the_end_and_link_back_to_their_questions(pieces):
         "First hint": "Exercise 2.1 GuessCount.",
         "Solution": "Exercise 2.1 GuessTwo.",
     }
+
+
+def test_the_names_in_a_listing_are_not_links(site):
+    page = text_of(Edition(site), "chapters/channels")
+    assert "long a;" in tree.text(page) and not tree.select(page, "a.x-name")
 
 
 def test_a_prediction_has_its_blanks_and_not_their_answer(pieces):
