@@ -3,7 +3,7 @@
 Every deliberate bug gets a fold with the commands that try it in a terminal. A chapter whose tests
 a page can run also gets a <raft-listings> with the JSON for tools/site/play/js/listings/start.js,
 which adds the buttons. Both go into the page's HTML, not into its doctree, so that the slides and
-the search do not get them.
+the search do not get them. So does the reminder that `./book` runs in the repository's root.
 """
 
 from __future__ import annotations
@@ -29,6 +29,10 @@ from weave.trees.history import History
 
 BUG = re.compile(r'<div class="b-break\b')
 DIV = re.compile(r"</?div\b")
+CONSOLE = re.compile(
+    r'<div class="[^"]*highlight-console.*?</pre></div>\s*</div>(?P<note>\s*<p class="b-where")?',
+    re.DOTALL,
+)
 STYLES = ("exercises/exercises", "exercises/code", "exercises/dock", "listings/listings")
 
 
@@ -89,11 +93,32 @@ def with_folds(body: str, folds: list[str]) -> str:
     return body
 
 
+def with_reminders(body: str) -> str:
+    """Says where to run each `./book` block that follows commands in a stage's folder."""
+    has_left = is_away = False
+
+    def remind(block: re.Match[str]) -> str:
+        nonlocal has_left, is_away
+        text = re.sub(r"<[^>]*>", "", block[0])
+        needs_root, leaves = text.startswith("$ ./book "), "$ cd practice/" in text
+        reminder = _reminder() if needs_root and is_away and not block["note"] else ""
+        has_left |= leaves
+        is_away = leaves or (has_left and not needs_root)
+        return block[0] + reminder
+
+    return CONSOLE.sub(remind, body)
+
+
+def _reminder() -> str:
+    sentence = _("Run this in the repository's root.")
+    return f'<p class="b-where">{sentence}</p>'
+
+
 def _fold(app: Any, lines: list[str]) -> str:
     block = app.builder.highlighter.highlight_block("\n".join(f"$ {x}" for x in lines), "console")
     return (
         f'<details class="transcript bug-commands"><summary>{_("Try it in a terminal")}</summary>'
-        f'<div class="highlight-console notranslate">{block}</div></details>'
+        f'<div class="highlight-console notranslate">{block}</div>{_reminder()}</details>'
     )
 
 
@@ -102,6 +127,8 @@ def add_to_page(
 ) -> None:
     if doctree is None:
         return
+    if "bug_commands" in doctree:  # every chapter has this key
+        context["body"] = with_reminders(context["body"])
     if bugs := doctree.get("bug_commands"):
         context["body"] = with_folds(context["body"], [_fold(app, lines) for lines in bugs])
     if data := doctree.get("listings"):

@@ -50,3 +50,15 @@ def test_a_handout_does_not_load_the_extension(monkeypatch: pytest.MonkeyPatch) 
     monkeypatch.setattr(build, "MODULES", (listings, other))
     course.setup(MagicMock())
     assert other.setup.called and not setup.called
+
+
+def test_the_commands_of_a_bug_say_where_to_run_them(offered: tuple[nodes.document, str]) -> None:
+    assert "repository's root.</p></details>" in offered[1]
+
+
+def test_a_book_command_after_commands_in_the_stage_says_where_to_run_it() -> None:
+    commands = ["./book stage A\n$ cd practice/A", "./book a", "./book b", "b/test", "./book c"]
+    block = '<div class="highlight-console"><div><pre>$ {}</pre></div>\n</div>'
+    body = listings.with_reminders("|".join(map(block.format, commands)))
+    assert ["root" in part for part in body.split("|")] == [False, True, False, False, True]
+    assert listings.with_reminders(body) == body
