@@ -64,9 +64,7 @@ def own_start(
 @own.command("next")
 def own_next(
     path: Optional[Path] = IN,
-    anyway: bool = typer.Option(
-        False, "--anyway", help="Advance even if tests of the current stage fail."
-    ),
+    anyway: bool = typer.Option(False, "--anyway", help="Advance even if tests fail."),
 ) -> None:
     """Advance your tree to the next stage, keeping the code that you wrote."""
     from book.own import commands, folder
@@ -87,12 +85,14 @@ def own_update(path: Optional[Path] = IN) -> None:
 @own.command("check")
 def own_check(
     path: Optional[Path] = IN,
-    everything: bool = typer.Option(False, "--all", help="Also run the tests of earlier stages."),
+    everything: bool = typer.Option(
+        False, "--all", help="Run the tests of all stages so far, in all modules."
+    ),
     only: str = typer.Option(
         "", "--filter", help="Run only the tests that match this pattern, such as 'Suite.*'."
     ),
 ) -> None:
-    """Build your tree and run the tests of its current stage."""
+    """Build your tree and run its stage's tests, then earlier tests of modules you changed."""
     from book.own import commands, folder
 
     _install_dependencies()

@@ -7,6 +7,7 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import PRACTICE, STAGES, shown, typed
 from book.common.refusal import Refusal
+from book.cpp import compile_commands
 from book.setup import install
 from weave import story
 from weave.story import STORY, Stage, Story
@@ -50,6 +51,7 @@ def write_for_reader(name: str, directory: Path | None) -> None:
     require_empty(path)
     install.ensure("stage")
     emit.emit(wanted, path)
+    compile_commands.write_for_tree(path)
     source = typed(path)
     terminal.line(f"Wrote stage {wanted} to {shown(path)}. To build and test it:")
     terminal.line(

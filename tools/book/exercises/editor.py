@@ -5,14 +5,10 @@ clangd finds that file by itself. Other editors can be configured to use it.
 
 from __future__ import annotations
 
-import json
-
+from book.cpp import compile_commands
 from book.cpp.stage_trees import stage_tree
 from book.exercises import workspace
 from book.exercises.model import Exercise
-from weave.files import write_if_changed
-
-FILE = "compile_commands.json"
 
 
 def write_compile_commands(exercise: Exercise) -> None:
@@ -28,12 +24,4 @@ def write_compile_commands(exercise: Exercise) -> None:
         if path.endswith(".cpp")
     ]
     if sources:
-        commands = [
-            {
-                "directory": str(folder),
-                "file": str(folder / path),
-                "arguments": ["c++", "-std=c++20", "-Wall", "-Wextra", *headers, "-c", path],
-            }
-            for path in sources
-        ]
-        write_if_changed(folder / FILE, json.dumps(commands, indent=1) + "\n")
+        compile_commands.write(folder, dict.fromkeys(sources, headers))

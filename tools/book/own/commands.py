@@ -69,23 +69,24 @@ def update(own: Folder) -> None:
 def _report(own: Folder, changes: steps.Changes) -> None:
     terminal.line(f"{changes.files} files were added or changed; your code was preserved.")
     if changes.edited:
-        terminal.line("The book's changes were merged into these functions of yours. Check that")
-        terminal.line("the new lines fit your code, because they use the book's variable names:")
+        terminal.line("The book's changes were merged into these functions. Check that they fit:")
     for path, name in changes.edited:
         terminal.line(f"  {name} in {shown(own.path / path)}")
+        report.print_change(own, changes.base, path, name)
     for path in changes.retired:
         terminal.line(
             f"The book has removed or moved code that you changed; your version is saved in {path}."
         )
     for path in changes.restored:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
-    report.print_conflicts(own)
+    report.print_conflicts(own, changes.base)
     report.print_stubs(own)
     terminal.line("Next: ./book own check")
 
 
 def check(own: Folder, everything: bool, only: str) -> bool:
     _require_no_conflicts(own)
+    _mention_update(own)
     mirror = run_tests.Mirror(own)
     results = _run_stage_tests(mirror, everything, only)
     terminal.line()
@@ -104,19 +105,23 @@ def status(own: Folder) -> None:
         terminal.line("The book supplies the routine functions of this tree (--essentials).")
     report.print_conflicts(own)
     report.print_stubs(own, limit=10_000)
-    for path in own.reference():
-        if own.text(path) is None:
-            terminal.line(f"missing  {path}   restore it with ./book own give {path}")
-    if own.moves:
-        terminal.line("The book has moved or renamed some of this code; run ./book own update.")
+    for path in own.missing():
+        terminal.line(f"missing  {path}   restore it with ./book own give {path}")
+    _mention_update(own)
     for name in own.given:
         terminal.line(f"given    {name}")
+
+
+def _mention_update(own: Folder) -> None:
+    if own.is_outdated():
+        terminal.line("The book has changed this stage's code; run ./book own update.", "yellow")
 
 
 def diff(own: Folder, name: str) -> None:
     """Lists where the reader's code differs from the book's, or compares one function line by
     line."""
     _require_no_conflicts(own)
+    _mention_update(own)
     if name:
         pairs = symbols.find(own, name)
         written = [pair for pair in pairs if not stubbing.is_unedited_stub(pair.yours.body)]
@@ -128,8 +133,12 @@ def diff(own: Folder, name: str) -> None:
             for text in rows or [f"{pair.name} is identical to the book's version."]:
                 terminal.line(text, {"-": "red", "+": "green"}.get(text[:1]))
         return
+    recorded = own.book()  # so that the changes of a newer book are not listed as the reader's
     found = [
-        row for path, book in own.reference().items() for row in _difference_rows(own, path, book)
+        row
+        for path, book in own.reference().items()
+        if own.text(path) != book
+        for row in _difference_rows(own, path, recorded.get(path, book))
     ]
     for text in aligned(found, left=(0, 1)) if found else []:
         terminal.line(text)
@@ -140,6 +149,7 @@ def diff(own: Folder, name: str) -> None:
 def give(own: Folder, name: str) -> None:
     """Copies the book's version of a function, a class or a file, and records that it was
     copied."""
+    _mention_update(own)
     tree = own.reference() | steps.EXTRA_FILES
     if path := symbols.file(own, name, tree):
         _write_given(own, path, tree[path], [path], own.text(path) not in (None, tree[path]))
@@ -177,9 +187,22 @@ def _write_given(own: Folder, path: str, text: str, names: list[str], is_edited:
 def _run_stage_tests(
     mirror: run_tests.Mirror, everything: bool = False, only: str = ""
 ) -> list[Verdict]:
+    """Runs the stage's tests. If they pass, runs the earlier tests of the changed modules too."""
     own = mirror.folder
-    with terminal.Step(f"Checking {own.stage} in {shown(own.path)}") as step:
-        tests = run_tests.suites(own, everything, only)
+    tests = run_tests.suites(own, everything, only)
+    results = _run_tests(mirror, f"Checking {own.stage} in {shown(own.path)}", tests, only)
+    if only or not all(result.passed for result in results):
+        return results
+    if earlier := run_tests.earlier_suites(own, tests):
+        title = f"Running the tests of earlier stages in {', '.join(earlier)}"
+        results += _run_tests(mirror, title, earlier)
+    return results
+
+
+def _run_tests(
+    mirror: run_tests.Mirror, title: str, tests: dict[str, list[str]], only: str = ""
+) -> list[Verdict]:
+    with terminal.Step(title) as step:
         results = list(run_tests.run(mirror, tests, only, step.at))
         step.ok = all(result.passed for result in results)
         step.note = "passed" if step.ok else "not yet"

@@ -6,8 +6,9 @@ listed in the order in which the book teaches them; see goals.py.
 
 from __future__ import annotations
 
+import os
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
 from itertools import groupby
@@ -18,8 +19,11 @@ from weave.story import Stage
 
 STUB = re.compile(r"yours to write: .*, ((?:\w+::)*[^,\s]+(?: [^,\s]+)*)$", re.MULTILINE)
 LOCATION = re.compile(r".+\.[ch]pp:\d+")  # the first line of a failed expectation
+UNEQUAL = re.compile(r"(.*?` is )(.*)(, but should equal (?:`.*?`, which is )?)(.*)")
 ERRORS = ROOT / "code" / "base" / "error.hpp"
 MAX_LOCATIONS = 2  # failed expectations that are shown for one test
+MAX_LINES = 40  # lines that are shown of one failure
+MAX_WIDTH = 400  # characters that are shown of one line
 MAX_GOALS = 3  # goals whose first failure is shown in full
 MAX_NAMES = 4  # further failed tests that are named for one goal
 
@@ -106,8 +110,31 @@ def by_goal(
 
 
 def described(failure: Failure) -> list[str]:
-    first, *rest = failure.message
+    first, *rest = shortened(failure.message)
     return [f"✗ {failure.test}   {first}".rstrip(), *(f"    {text}" for text in rest)]
+
+
+def shortened(lines: Sequence[str], limit: int = MAX_LINES) -> list[str]:
+    """Omits the middle of a long text. The end is kept, because it has a test's explanation."""
+    if len(lines) > limit:
+        tail = limit // 4
+        head = limit - tail - 1
+        lines = [*lines[:head], f"… {len(lines) - head - tail} more lines", *lines[-tail:]]
+    return [clipped(text) for text in lines]
+
+
+def clipped(text: str) -> str:
+    """Shortens a long line. Of two unequal values, keeps the parts where they begin to differ."""
+    if len(text) > MAX_WIDTH and (found := UNEQUAL.fullmatch(text)):
+        values = [found[2], found[4]]
+        begin = max(len(os.path.commonprefix(values)) - MAX_WIDTH // 8, 0)
+        end = begin + MAX_WIDTH // 4
+        actual, wanted = (
+            ("…" if begin else "") + one[begin:end] + ("…" if one[end:] else "") for one in values
+        )
+        text = found[1] + actual + found[3] + wanted
+    half = MAX_WIDTH // 2
+    return text if len(text) <= MAX_WIDTH else f"{text[:half]} … {text[3 - half :]}"
 
 
 def to_read(stage: Stage, failure: Failure) -> list[str]:

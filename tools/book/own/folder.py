@@ -13,8 +13,9 @@ from pathlib import Path
 
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
+from book.cpp import compile_commands
 from book.exercises import workspace
-from book.own import passages, relocation, stubbing
+from book.own import layout, passages, relocation, stubbing
 from weave import story
 from weave.files import write_if_changed
 from weave.story import Stage
@@ -65,6 +66,25 @@ class Folder:
         not fit into the tree, so the copy that the tree has recorded is returned.
         """
         return self.book() if self.moves else workspace.tree(self.stage.name)
+
+    def is_outdated(self) -> bool:
+        """Whether the book's code for this stage has changed since the tree's last update."""
+        recorded = {path: text for path, text in self.book().items() if path != "README.md"}
+        return recorded != workspace.tree(self.stage.name)
+
+    def missing(self) -> list[str]:
+        """Returns the book's files that the reader has deleted."""
+        recorded = self.book()
+        return [path for path in self.reference() if path in recorded and self.text(path) is None]
+
+    def edited(self) -> set[str]:
+        """Returns the sources that are neither the recorded nor the current version of the book."""
+        books = (self.book(), workspace.tree(self.stage.name))
+        return {
+            path
+            for path, text in self.sources().items()
+            if not any(layout.equal_ignoring_whitespace(text, book.get(path, "")) for book in books)
+        }
 
     def text(self, path: str) -> str | None:
         """Returns the reader's file with LF line endings, or None if the file does not exist."""
@@ -125,6 +145,7 @@ class Folder:
                 json.dump(book, file)
             temporary.replace(self.path / BOOK)
             self.__dict__.pop("moves", None)
+            compile_commands.write_for_tree(self.path)
         state = {"format": FORMAT, "stage": self.stage.name, "given": self.given}
         if self.essentials:
             state |= {"format": ESSENTIALS_FORMAT, "essentials": True}
@@ -141,6 +162,7 @@ def find(named: Path | None) -> Folder:
     was used last."""
     own = read(named or _enclosing_tree(Path.cwd()) or last())
     remember(own.path)
+    compile_commands.write_for_tree(own.path)  # the tree may have moved, or have new files
     return own
 
 

@@ -15,7 +15,7 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.own import layout, stubbing
+from book.own import layout, stubbing, variables
 from book.own.bodies import Function, by_name
 from book.own.folder import CONFLICT
 
@@ -93,7 +93,9 @@ def merge_body(old: Function | None, written: Function, new: Function, book: str
     if old and layout.equal_ignoring_whitespace(written.body, old.body):
         return new.body
     merged = _lines(old.body if old else "", written.body, new.body, book)
-    if CONFLICT not in merged:
+    if layout.equal_ignoring_whitespace(merged, written.body):
+        return merged  # the reader has already made the book's change
+    if CONFLICT not in merged and not (old and variables.clash(old, written, new, merged)):
         return merged
     # Lines of differently structured bodies do not correspond, so each side is a whole body.
     yours, theirs = (one.body.removeprefix("\n").rstrip() for one in (written, new))

@@ -1,10 +1,8 @@
-"""Finds the abort and log messages of a function. Tests compare these messages, so a reader who
-writes the function must be given their text."""
+"""Finds the abort messages, log statements and other strings of a function."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Iterable
 from functools import lru_cache
 
 LITERALS = r'(?:"(?:[^"\\\n]|\\.)*"\s*)+'
@@ -21,10 +19,9 @@ def death_test_patterns(test: str) -> tuple[str, ...]:
     return tuple(filter(None, map(_joined, DEATH.findall(test))))
 
 
-def abort_messages(body: str, wanted: Iterable[str]) -> list[str]:
-    """Returns the string literals of a function that match one of the patterns `wanted`."""
-    texts = dict.fromkeys(map(_joined, re.findall(LITERALS, body)))
-    return [text for text in texts if " " in text and any(re.search(each, text) for each in wanted)]
+def abort_messages(body: str) -> list[str]:
+    """Returns the messages of a function's checks."""
+    return literals(" ".join(re.findall(rf"\b(?:RAFT_CHECK|checkFailed)\({STATEMENT}", body)))
 
 
 def _joined(literals: str) -> str:
@@ -40,11 +37,15 @@ def log_statements(body: str) -> list[list[str]]:
 
 def other_texts(body: str) -> list[str]:
     """Returns the string literals of a function that are neither logged nor a check's message."""
-    texts = map(_joined, re.findall(LITERALS, without_messages(body).replace("'\"'", "")))
-    return list(dict.fromkeys(filter(None, texts)))
+    return list(dict.fromkeys(filter(None, literals(without_messages(body)))))
 
 
 def without_messages(body: str) -> str:
     """Returns the code of a function without its comments, log statements and checks' messages."""
     code = re.sub(r"(?:^|\s)//.*", "", LOGGING.sub("", body))
     return re.sub(rf"\bRAFT_CHECK\({STATEMENT}", ";", code)
+
+
+def literals(code: str) -> list[str]:
+    """Returns the string literals of `code` in order, with adjacent literals concatenated."""
+    return [_joined(one) for one in re.findall(LITERALS, code.replace("'\"'", ""))]

@@ -6,7 +6,7 @@ import re
 
 from book.common.paths import shown
 from book.exercises import workspace
-from book.own import bodies, failures, goals, notes
+from book.own import bodies, failures, goals, messages, notes, variables
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.probes import Probe
@@ -17,6 +17,11 @@ MAX_GUESSES = 3  # functions that are named if no experiment found the faulty on
 
 
 def lines(own: Folder, search: Search, failure: Failure) -> list[str]:
+    hints = [f"    Hint: {hint['text']}" for hint in notes.HINTS if failure.test in hint["tests"]]
+    return _causes(own, search, failure) + hints
+
+
+def _causes(own: Folder, search: Search, failure: Failure) -> list[str]:
     found = search.suspects(failure.test)
     if not found:
         return [f"    To find the cause: ./book own check --filter {failure.test}"]
@@ -52,14 +57,20 @@ def _location(own: Folder, probe: Probe) -> list[str]:
 
 
 def _calls(own: Folder, probe: Probe, executed: list[Probe]) -> list[str]:
-    """Names the helpers that only the reader's version calls, or only the book's."""
+    """Names the helpers that only one version calls, and the fields that only the book's uses."""
     words = set(re.findall(r"\w+", probe.yours.body))
     if added := [one for one in executed if not one.book and _name(one) in words]:
         return [f"  The mistake may be in your helper {_names(added)}."]
     wanted = notes.helpers_of(own.stage, probe.path, probe.book) if probe.book else []
     called = notes.helpers_of(own.stage, probe.path, probe.yours)
     missing = " and ".join(name for name in wanted if name not in called)
-    return [f"  Unlike your version, the book's calls {missing}."] if missing else []
+    output = [f"  Unlike your version, the book's calls {missing}."] if missing else []
+    names = variables.used(messages.without_messages(probe.book.body)) if probe.book else set()
+    # An accessor such as term() is as good as the field term_.
+    yours = {name.removesuffix("_") for name in variables.used(probe.yours.body)}
+    if fields := sorted(name for name in names if name.endswith("_") and name[:-1] not in yours):
+        output.append(f"  Unlike your version, the book's uses {' and '.join(fields)}.")
+    return output
 
 
 def _is_earlier(own: Folder, probe: Probe) -> bool:

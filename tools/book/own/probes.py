@@ -8,11 +8,11 @@ therefore serves all experiments. A probe adds no line, so messages keep the rea
 from __future__ import annotations
 
 import re
-from collections.abc import Collection, Iterator
-from dataclasses import dataclass
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
 from pathlib import Path
 
-from book.own import layout, stubbing
+from book.own import layout, stubbing, variables
 from book.own.bodies import Function, by_name
 from book.own.folder import Folder
 from weave.digests import digest
@@ -39,8 +39,7 @@ class Probe:
         return stubbing.is_unedited_stub(self.yours.body)
 
 
-def find(own: Folder, sources: dict[str, str], incompatible: Collection[str]) -> Iterator[Probe]:
-    """Yields the tree's probes. Those with an ID in `incompatible` only record calls."""
+def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
     recorded, current = own.book(), own.reference()
     for path, text in sources.items():
         versions = [recorded.get(path, ""), current.get(path, "")]
@@ -51,14 +50,25 @@ def find(own: Folder, sources: dict[str, str], incompatible: Collection[str]) ->
         except ValueError:
             continue  # the compiler will report the unmatched bracket
         for key, yours in written.items():
-            known = [book[key] for book in books if key in book]
-            if any(layout.equal_ignoring_whitespace(yours.body, one.body) for one in known):
+            known = [one for book in books if (one := book.get(key) or _overload(book, yours))]
+            texts = [variables.with_parameters_of(yours, one) for one in known]
+            if any(layout.equal_ignoring_whitespace(yours.body, each) for each in texts):
                 continue
             name, book = digest(path, key)[:12], known[0] if known else None
             above = text[: yours.begin].split("\n")
             signature = " ".join(above[yours.line - 1 :])
-            body = _on_one_line(book, signature) if book and name not in incompatible else ""
+            body = _on_one_line(replace(book, body=texts[0]), signature) if book else ""
             yield Probe(name, path, len(above), yours, book, body)
+
+
+def _overload(book: dict[str, Function], yours: Function) -> Function | None:
+    """Finds an overloaded function by its types, because its key has the parameters' names."""
+
+    def signature(one: Function) -> list[str]:
+        types = [kind for kind, _ in variables.parameters(one)]
+        return [one.name, *types, one.arguments.rpartition(")")[2]]
+
+    return next((one for one in book.values() if signature(one) == signature(yours)), None)
 
 
 def _on_one_line(book: Function, signature: str) -> str:
@@ -80,13 +90,25 @@ def inserted(files: dict[str, str], probes: list[Probe]) -> dict[str, str]:
     return files
 
 
+def surroundings(files: dict[str, str], probes: list[Probe]) -> str:
+    """Returns a digest of everything that decides whether the book's bodies compile in `files`."""
+    files = dict(files)
+    for probe in sorted(probes, key=lambda one: -one.yours.begin):
+        text, yours = files[probe.path], probe.yours
+        files[probe.path] = text[: yours.begin] + probe.replacement + text[yours.end :]
+    return digest(*files.values())
+
+
 def incompatible_in(errors: str, probes: list[Probe]) -> set[str]:
     """Returns the IDs of the probes that may have broken a build. The book's body does not compile
-    if the reader has, for example, renamed a parameter or removed a helper."""
+    if the reader has, for example, renamed a field or removed a helper."""
     missing = re.findall(r"undefined (?:reference to|symbol:) .*?(\w+)(?:[<\[(]|'?$)", errors, re.M)
-    return {
+    usable = [one for one in probes if one.replacement]
+    certain = {
         one.id
-        for one in probes
-        if one.replacement
-        if f"{one.path}:{one.line}:" in errors or any(name in one.replacement for name in missing)
+        for one in usable
+        if re.search(rf"{re.escape(one.path)}:{one.line}:[\d:]* error", errors)
+        or set(missing) & set(re.findall(r"\w+", one.replacement))
     }
+    # An error inside a template or a macro mentions the probe's line only in a note.
+    return certain or {one.id for one in usable if f"{one.path}:{one.line}:" in errors}

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import difflib
 import re
 from collections import Counter
 from dataclasses import replace
@@ -10,16 +11,18 @@ from itertools import groupby
 
 from book.common import terminal
 from book.common.paths import shown
-from book.exercises import loop
+from book.exercises import loop, workspace
 from book.exercises.judge import Verdict
 from book.own import bodies, callers, driver, failures, goals, passages, pointers, steps, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.suspects import Search
+from weave import story
 
 MAX_LISTED = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
 STOPPED = re.compile(r"yours to write: |.+: broken invariant: ")
+MAX_CHANGED = 12  # the number of lines that are shown of the book's change to a function
 MAX_PASSED = 30  # the most passing tests that are listed by name with --filter
 
 
@@ -29,7 +32,7 @@ def print_results(
     """Reports the failures in code that the reader has written, and then the next stub to fill.
     With `whole`, reports every different failure in full."""
     if broken := [result for result in results if result.broken]:
-        _lines([text for result in broken for text in result.lines])
+        _lines(failures.shortened([text for result in broken for text in result.lines]))
         _program_output(results)
         return
     ran, stubs = sum(result.ran for result in results), own.stubs()
@@ -54,6 +57,8 @@ def print_results(
         terminal.line("To see another test's failure: ./book own check --filter NAME")
     if stopped and not real_failures and stopped[0].stub in names:
         path, line, name = stubs[names.index(stopped[0].stub)]
+        if name != names[0]:
+            terminal.line(f"The book explains {names[0]} earlier, but no test reaches it yet.")
         terminal.line(f"Next: {name} in {shown(own.path / path)}:{line}")
     elif failed:
         terminal.line("Next: fix the first failure, then run ./book own check")
@@ -66,15 +71,14 @@ def print_results(
 
 
 def _in_writing_order(own: Folder, stopped: list[Failure], names: list[str]) -> list[Failure]:
-    """Sorts the tests that failed because they reached a stub. If goals.toml has no entry for the
-    stage, the tests follow the order in which the chapter explains their stubs."""
-    ordered = failures.in_order(own.stage, stopped)
-    if own.stage.name in goals.GOALS:
+    """Sorts the tests that reached a stub by the order in which the book explains their stubs."""
+
+    def position(one: Failure) -> tuple[int, bool]:
         # A new stub also stops tests of earlier stages, so this stage's tests come first.
-        return sorted(
-            ordered, key=lambda one: goals.goal_of(own.stage, one.test)[0].stage != own.stage.number
-        )
-    return sorted(ordered, key=lambda one: [*names, one.stub].index(one.stub))
+        is_earlier = goals.goal_of(own.stage, one.test)[0].stage != own.stage.number
+        return [*names, one.stub].index(one.stub), is_earlier
+
+    return sorted(failures.in_order(own.stage, stopped), key=position)
 
 
 def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
@@ -92,7 +96,7 @@ def _stubs(own: Folder, stopped: list[Failure], whole: bool) -> None:
 def _program_output(results: list[Verdict]) -> None:
     """Omits the messages of stubs and broken invariants, which are the failures' reasons."""
     for result in results:
-        printed = [text for text in result.printed if not STOPPED.match(text)]
+        printed = [failures.clipped(text) for text in result.printed if not STOPPED.match(text)]
         loop.heard(replace(result, printed=printed))
 
 
@@ -129,27 +133,54 @@ def print_stubs(own: Folder, limit: int = MAX_LISTED) -> None:
         terminal.line(f"provided {', '.join(supplied)}: the compiler needs the body")
 
 
-def print_conflicts(own: Folder) -> None:
+def print_conflicts(own: Folder, base: dict[str, str] | None = None) -> None:
+    """`base` has the book's files before the merge, by default those of the previous stage."""
+    previous = story.load().previous(own.stage) or own.stage
     for path, line in own.conflicts():
         terminal.line(
             f"conflict {shown(own.path / path)}:{line}   your version above, the book's below",
             "yellow",
         )
-        if passage := _change_at(own, path, line):
-            terminal.line(f"    The change is explained in {passage.title}:")
-            terminal.line(f"      {passage.address}")
+        name = _function_at(own, path, line)
+        if name and (found := passages.find(own.stage, path, name, "grow")):
+            terminal.line(f"    The change is explained in {found.passage.title}:")
+            terminal.line(f"      {found.passage.address}")
+        if name:
+            print_change(own, base or workspace.tree(previous.name), path, name)
 
 
-def _change_at(own: Folder, path: str, line: int) -> passages.Passage | None:
-    """Returns the passage that explains how the stage changes the function around a conflict. A
+def print_change(own: Folder, base: dict[str, str], path: str, name: str) -> None:
+    """Prints how the book has changed a function since the files `base`."""
+    old, new = (
+        [
+            text.strip()
+            for one in bodies.functions(files.get(path, ""))
+            if name in (one.name, one.name + one.arguments)
+            for text in one.body.strip().splitlines()
+        ]
+        for files in (base, own.book())
+    )
+    rows = list(difflib.unified_diff(old, new, n=1, lineterm=""))[3:] if old else []
+    if rows:
+        terminal.line("    The book's change (+ added, - removed):")
+    for row in failures.shortened(rows, MAX_CHANGED):
+        text = "…" if row.startswith("@@") else f"{row[0]} {row[1:].strip()}"
+        terminal.line(f"      {text}", {"-": "red", "+": "green"}.get(row[0]))
+
+
+def _function_at(own: Folder, path: str, line: int) -> str:
+    """Returns the name of the book's function around a conflict, or an empty string. A
     file with conflict markers may not parse, so this looks upwards for a function's first line."""
     book = own.reference().get(path, "") if stubbing.is_to_write(path) else ""
     rows = book.split("\n")
-    heads = {rows[one.line - 1].strip(): one.name for one in bodies.functions(book)}
-    above = (text.strip() for text in reversed((own.text(path) or "").split("\n")[:line]))
-    name = next((heads[text] for text in above if text in heads), "")
-    found = passages.find(own.stage, path, name, "grow") if name else None
-    return found.passage if found else None
+    heads = {
+        rows[one.line - 1].strip().partition("(")[0]: one.name for one in bodies.functions(book)
+    }
+    above = (
+        text.strip().partition("(")[0]
+        for text in reversed((own.text(path) or "").split("\n")[:line])
+    )
+    return next((heads[text] for text in above if text in heads), "")
 
 
 def pluralize(count: int, noun: str) -> str:

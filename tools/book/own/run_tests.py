@@ -32,14 +32,16 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
     and `only` selects those with a matching test."""
     last = story.load().previous(own.stage)
     before = workspace.tree(last.name) if last and not (everything or only) else {}
+    # An unedited file counts as the book's current version, even if an earlier release wrote it.
+    current, edited = workspace.tree(own.stage.name), own.edited()
     wanted = only.split("-")[0].split(":") if only.split("-")[0] else ["*"]
     found: dict[str, dict[str, None]] = {}
     for path, text in own.sources().items():
-        if (
-            path.endswith(TEST)
-            and "/oracle/" not in path
-            and not layout.equal_ignoring_whitespace(before.get(path, ""), text)
-        ):
+        if not path.endswith(TEST) or "/oracle/" in path:
+            continue
+        moved = own.moves.path(path)
+        version = text if path in edited else current.get(moved, text)
+        if not layout.equal_ignoring_whitespace(before.get(moved, ""), version):
             for test in testcases.read(path, text):
                 if any(fnmatchcase(test.name, each) for each in wanted):
                     found.setdefault(room_of(path), {})[test.name.split(".")[0]] = None
@@ -50,6 +52,17 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
             "./book own status lists the missing files",
         )
     return {module: list(found[module]) for module in ROOMS if module in found}
+
+
+def earlier_suites(own: Folder, done: dict[str, list[str]]) -> dict[str, list[str]]:
+    """Returns the suites, other than `done`, of the modules whose code the reader has changed."""
+    changed = {room_of(path) for path in own.edited() if not path.endswith(TEST)}
+    return {
+        module: remaining
+        for module, names in suites(own, everything=True).items()
+        if module in changed
+        if (remaining := [name for name in names if name not in done.get(module, ())])
+    }
 
 
 def pattern(names: list[str]) -> str:
@@ -69,17 +82,25 @@ class Mirror:
         self.build_dir = self.tree / "b"
         self.probes: list[probes.Probe] = []
         self.failed: dict[str, Path] = {}  # the program of each test that failed
-        # The probes for which the book's body did not compile in an earlier build.
+        # The probes for which the book's body did not compile, and which only record calls. The
+        # record begins with the digest of the sources for which it is valid.
         self._record = self.tree / "incompatible.txt"
         recorded = self._record.read_text(encoding="utf-8") if self._record.exists() else ""
-        self._incompatible = set(recorded.split())
+        self._valid_for, *incompatible = recorded.split("\n")
+        self._incompatible = set(incompatible)
 
     def sync(self) -> None:
-        files = {path: self.folder.text(path) for path in self.folder.reference()}
+        paths = self.folder.book() | self.folder.reference()
+        files = {path: self.folder.text(path) for path in paths}
         existing = {path: text for path, text in files.items() if text is not None}
         stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT + probes.HEADER_TEXT}
         sources = self.folder.sources()
-        self.probes = list(probes.find(self.folder, sources, self._incompatible))
+        found = list(probes.find(self.folder, sources))
+        if (surroundings := probes.surroundings(sources, found)) != self._valid_for:
+            self._valid_for, self._incompatible = surroundings, set()
+        self.probes = [
+            replace(one, replacement="") if one.id in self._incompatible else one for one in found
+        ]
         # Only `own run` compiles the driver, but CMake would run again if the files came and went.
         supplied = stub_header | driver.files(self.folder.stage)
         sync_files(self.tree, existing | probes.inserted(sources, self.probes) | supplied)
@@ -118,7 +139,7 @@ class Mirror:
                 return replace(done, output=probes.INSERTED.sub("", done.output))
             self._incompatible |= incompatible
             self.sync()
-        write_if_changed(self._record, "\n".join(sorted(self._incompatible)))
+        write_if_changed(self._record, "\n".join([self._valid_for, *sorted(self._incompatible)]))
         return done
 
     def build(self, module: str, progress: cmake.Tell | None = None) -> judge.Message:

@@ -15,7 +15,6 @@ from book.own.folder import Folder
 from book.own.merge import Merged, merge
 from weave import moved, story
 from weave.files import write_if_changed
-from weave.lint.rooms import room_of
 from weave.story import Stage
 from weave.trees.emit import SOURCES
 
@@ -41,6 +40,7 @@ class Changes:
     restored: list[str] = field(default_factory=list)  # files that the reader had deleted
     # The path and name of each function of the reader that received the book's changes.
     edited: list[tuple[str, str]] = field(default_factory=list)
+    base: dict[str, str] = field(default_factory=dict)  # the book's files before the update
 
 
 def handed_out(
@@ -63,9 +63,8 @@ def handed_out(
         if names and known:
             names &= stubbing.new_names(path, text, known.get(path, ""))
         if names:
-            wanted = notes.abort_messages(stage.name, room_of(path))
             stage_files[path] = stubbing.with_stubs(
-                text, names, chapter, wanted, partial(notes.stub_notes, stage, path)
+                text, names, chapter, partial(notes.stub_notes, stage, path)
             )
     return stage_files
 
@@ -104,7 +103,7 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
     fresh = handed_out(stage, known, folder.essentials)
     readers = _relocated(folder, {*book, *fresh})
     plan = moved_functions.plan(folder, stage, book, readers, fresh)
-    changes, remaining = Changes(), readers | plan.yours
+    changes, remaining = Changes(base=book), readers | plan.yours
     written = {path: readers[path] for path in readers.keys() - book.keys() - fresh.keys()}
     retired = set()
     for path, after in (fresh | plan.handed_out).items():

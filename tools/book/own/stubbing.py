@@ -6,7 +6,6 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path
 
-from book.own import messages
 from book.own.bodies import Function, by_name
 from weave.pages.coverage import exempt
 from weave.trees.emit import SOURCES
@@ -18,9 +17,10 @@ STUB_HEADER_TEXT = "\n".join(
     for name in ("yours.hpp", "printers.hpp")
 )
 CALL = re.compile(r'\byoursToWrite\(\s*"(?P<chapter>[^"\n]*)",\s*"(?P<name>[^"\n]*)"\s*\)')
-ABORT_NOTE = "// Where it must stop, a test looks for these words:"
 SEE = "// See chapter"
-UNEDITED_STUB = re.compile(rf"\s*(?:(?={ABORT_NOTE}|{SEE})(?://[^\n]*\n\s*)+)?{CALL.pattern};\s*")
+# A stub's comment begins with SEE, or in trees of earlier releases with the second text.
+OPENING = f"{SEE}|// Where it must stop, a test looks for these words:"
+UNEDITED_STUB = re.compile(rf"\s*(?:(?={OPENING})(?://[^\n]*\n\s*)+)?{CALL.pattern};\s*")
 
 
 def is_to_write(path: str) -> bool:
@@ -54,27 +54,23 @@ def with_stubs(
     text: str,
     names: set[str],
     chapter: str,
-    wanted: Iterable[str] = (),
     notes: Callable[[Function], list[str]] = lambda _: [],
 ) -> str:
-    """Returns `text` with stubs in the functions `names`. `wanted` are the patterns that death
-    tests look for. `notes` returns the comment lines with which a function's stub begins."""
+    """Returns `text` with stubs in the functions `names`. `notes` returns the comment lines with
+    which a function's stub begins."""
     (found,) = by_name([text])
     for name, one in sorted(found.items(), key=lambda pair: -pair[1].begin):
         if name in names:
-            text = text[: one.begin] + stub_body(one, chapter, wanted, notes(one)) + text[one.end :]
+            text = text[: one.begin] + stub_body(one, chapter, notes(one)) + text[one.end :]
     return text
 
 
-def stub_body(
-    function: Function, chapter: str, wanted: Iterable[str] = (), notes: Iterable[str] = ()
-) -> str:
+def stub_body(function: Function, chapter: str, notes: Iterable[str] = ()) -> str:
     """Returns the stub for a function: the text between its braces."""
     indent = function.body.rpartition("\n")[2]
     indent = indent if not indent.strip() else ""
-    quoted = [f'//   "{text}"' for text in messages.abort_messages(function.body, wanted)]
     call = f'yoursToWrite("{chapter}", "{function.name}");'
-    lines = [*notes, *([ABORT_NOTE, *quoted] if quoted else []), call]
+    lines = [*notes, call]
     return "".join(f"\n{indent}  {line}" for line in lines) + f"\n{indent}"
 
 

@@ -3,8 +3,9 @@
 import pytest
 
 from book.common.refusal import Refusal
+from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import callers, folder, report, run_tests, steps
+from book.own import callers, commands, folder, report, run_tests, steps
 from weave import story
 
 STUB = "yours to write: select: whichever comes first, csp::{}"
@@ -90,3 +91,60 @@ def test_a_tree_without_tests_does_not_pass(own, tmp_path):
     empty = folder.Folder(tmp_path, own.stage)
     with pytest.raises(Refusal, match="has no test of SELECT"):
         run_tests.suites(empty)
+
+
+@pytest.fixture
+def finished(tmp_path):
+    """A tree with the book's code."""
+    own = folder.Folder(tmp_path, story.load().stage("SELECT"))
+    workspace.write(tmp_path, workspace.tree("SELECT"))
+    own.save(workspace.tree("SELECT"))
+    return own
+
+
+def fail_suite(monkeypatch, suite):
+    """Replaces the test runs with ones in which `suite` fails. Returns the list of the runs."""
+    runs = []
+
+    def run(_mirror, tests, *_):
+        runs.append(tests)
+        failed = [f"{suite}.A"] if suite in tests["csp"] else []
+        yield Verdict(not failed, [f"✗ {name}   wrong" for name in failed], failed=failed, ran=1)
+
+    monkeypatch.setattr(run_tests, "run", run)
+    return runs
+
+
+def test_a_stage_is_not_done_while_an_earlier_test_of_a_changed_module_fails(finished, monkeypatch):
+    runs = fail_suite(monkeypatch, "Lock")
+    assert commands.check(finished, False, "")
+    finished.write("code/csp/lock.hpp", finished.text("code/csp/lock.hpp") + "int mine();\n")
+    assert not commands.check(finished, False, "")
+    assert list(runs[-1]) == ["csp"] and "Select" not in runs[-1]["csp"]
+    assert commands.check(finished, False, "Select.*")
+    with pytest.raises(Refusal, match=r"SELECT is not done: 1 test failed, starting with Lock\.A"):
+        commands.advance(finished, force=False)
+
+
+def test_earlier_tests_wait_until_the_stages_tests_pass(own, monkeypatch):
+    runs = fail_suite(monkeypatch, "Select")
+    assert not commands.check(own, False, "") and len(runs) == 1
+
+
+def test_the_changes_of_a_newer_book_are_not_taken_for_the_readers(finished, monkeypatch, capsys):
+    commands.status(finished)
+    assert "own update" not in capsys.readouterr().out
+    older, tests = workspace.tree("SELECT"), run_tests.suites(finished)
+    del older["code/csp/ring_test.cpp"]
+    (finished.path / "code/csp/ring_test.cpp").unlink()
+    for path in ("code/csp/lock_test.cpp", "code/csp/lock.hpp"):
+        older[path] += "int older();\n"
+    workspace.write(finished.path, older)
+    finished.save(older)
+    runs = fail_suite(monkeypatch, "Lock")
+    commands.status(finished)
+    commands.check(finished, False, "")
+    commands.diff(finished, "")
+    output = capsys.readouterr().out
+    assert runs == [tests] and output.count("./book own update") == 3
+    assert "missing" not in output and "does not differ" in output

@@ -12,7 +12,7 @@ from typer.testing import CliRunner
 from book.cli import app
 from book.common.paths import ROOT
 from book.exercises import workspace
-from book.own import commands, essentials, folder, messages, passages, steps, stubbing
+from book.own import commands, essentials, folder, messages, notes, passages, steps, stubbing
 from book.own.bodies import functions
 from book.project import handed_in
 from weave import story
@@ -94,12 +94,45 @@ def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
     for _, _, stub, book in stubs:
         for piece in messages.without_messages(book.body).split('"')[1::2]:
             assert piece in stub.body, stub.name
-        for statement in messages.log_statements(book.body):
-            assert all(line.strip() in stub.body for line in statement), stub.name
     bodies = {stub.name: stub.body for _, _, stub, _ in stubs}
     assert '" became candidate at term "' in bodies["raft::Raft::becomeCandidate"]
     assert "sentCommit" in bodies["raft::Raft::maybeSendAppend"]  # only COMMIT's tests need it
     assert "says for which term" in bodies["raft::Raft::send"]  # only a later test expects it
+
+
+@pytest.mark.parametrize(
+    ("name", "text", "heading"),
+    [
+        ("RaftLog::findConflict", "found conflict", "A test expects this in the log"),
+        ("Raft::becomePreCandidate", "became pre-", "A test expects this in the log"),
+        ("Raft::becomeCandidate", "became candidate", "Optional until stage READY"),
+        ("Raft::campaign", "request to", "Optional until stage SCENARIO"),
+        ("Raft::loadState", '"commit index"', "A test expects an abort"),
+        ("Raft::send", "says for which term", "Optional until stage READY"),
+        ("Raft::handleProposal", "at least one entry", None),
+        ("Raft::maybeSendSnapshot", "paused sending", None),
+    ],
+)
+def test_a_stub_says_from_which_stage_a_message_is_compared(stubs, name, text, heading):
+    body = next(stub.body for _, _, stub, _ in stubs if stub.name == f"raft::{name}")
+    above, found, _ = body.partition(text)
+    assert bool(found) == bool(heading)
+    assert not heading or re.findall(r"// (\w.*)", above)[-1].startswith(heading)
+
+
+def test_the_short_way_requires_no_log_line(stubs):
+    for stage, _, stub, _ in stubs:
+        if stage.name in ("ELECTION", "REPLICATION", "COMMIT"):
+            assert not re.search(
+                "(A|REPLICATION, where a|COMMIT, where a) test expects this", stub.body
+            )
+
+
+def test_each_hint_is_in_a_stub_and_names_tests_of_its_stage(stubs):
+    for hint in notes.HINTS:
+        (stage,) = (stage for stage, _, stub, _ in stubs if hint["text"] in stub.body)
+        code = "".join(workspace.tree(stage.name).values())
+        assert all(f"({test.replace('.', ', ')})" in code for test in hint["tests"])
 
 
 def test_every_exception_applies_to_a_function(stubs):
@@ -150,6 +183,7 @@ def test_a_conflict_leads_to_the_section_that_explains_the_change(tmp_path, caps
     commands.advance(own, force=True)
     conflict = capsys.readouterr().out.partition("conflict ")[2].split("\n")
     assert conflict[2].endswith("what-is-committed.html#step-3-count-the-leader-s-own-copy")
+    assert any(text.startswith("      + send({") for text in conflict)
 
 
 def test_a_tree_of_the_released_book_keeps_its_format_and_all_its_stubs(tmp_path, capsys):

@@ -207,3 +207,29 @@ def test_a_stub_replaces_the_body_and_can_be_filled(text):
     cut = stubbing.with_stubs(text, {name}, "Select")
     assert "yoursToWrite(" in cut and cut != text
     assert stubbing.filled(cut, text) == text
+
+
+@pytest.mark.parametrize(
+    ("old", "new", "added", "conflicts"),
+    [
+        ("last", "end", "send(last);", ["f"]),
+        ("from", "sender", "send(from);", ["f"]),
+        ("last", "end", "const int end = 1;", ["f"]),
+        ("last", "end", 'send({.last = from}, "last");  // last', []),
+    ],
+)
+def test_a_new_line_must_fit_the_names_of_the_readers_variables(old, new, added, conflicts):
+    before = "void f(int from) {\n  Index last = from;\n  one();\n  two();\n}\n"
+    after = before.replace("two();", f"two();\n  {added}")
+    assert merge(before, before.replace(old, new), after, BOOK).conflicts == conflicts
+
+
+@pytest.mark.parametrize(
+    "comment",
+    [
+        '// Where it must stop, a test looks for these words:\n  //   "a full ring"',
+        "// See chapter 11:\n  // Tests compare the log with etcd's, so write these messages:",
+    ],
+)
+def test_the_stubs_of_earlier_releases_are_recognized(comment):
+    assert stubbing.is_unedited_stub(f'\n  {comment}\n  yoursToWrite("A", "f");\n')

@@ -167,7 +167,7 @@ def test_an_old_readme_is_replaced_unless_the_reader_edited_it(own):
 
 def test_a_stub_quotes_the_message_that_a_death_test_expects(own):
     ring = own.text("code/csp/ring.hpp")
-    assert f'{stubbing.ABORT_NOTE}\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
+    assert 'an abort with these words:\n  //   "a full ring takes nothing"\n  yoursToWrite(' in ring
     assert stubbing.filled(ring, workspace.tree("CHANNEL")["code/csp/ring.hpp"]).count("//   ") == 0
 
 

@@ -9,8 +9,9 @@ import pytest
 
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import failures, goals, steps, stubbing
+from book.own import failures, goals, pointers, steps, stubbing
 from book.own import report as own_report
+from book.own.suspects import Search
 from book.project import milestone, report, running
 from book.project.marking import FaultResult, Mark
 from weave import story
@@ -39,12 +40,35 @@ def every_test(stage):
 
 def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, capsys):
     lines = [f"✗ Tracker.TheFirstAnswerOfAVoterStands   {STUB.format('settleTerm')}"]
-    lines += [f"✗ RaftOfOne.TellsAnElectionInThreeReadies   {STUB.format('reset')}"]
+    lines += [f"✗ RaftOfOne.TellsAnElectionInThreeReadies   {STUB.format('send')}"]
     lines += [f"✗ {test}   {STUB.format('hup')}" for test in (VOTE, ALONE)]
     output = printed(own, capsys, lines)
     assert output.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
     assert output.count("yours to write") == 1 and "also stops 1 other test" in output
     assert "elections.html#step-2-" in output and "\nNext: raft::Raft::hup in " in output
+
+
+def test_the_next_stub_follows_the_chapters_order(own, capsys):
+    lines = [
+        f"✗ ElectionDeathTest.A   {STUB.format('loadState')}",
+        f"✗ {VOTE}   {STUB.format('hup')}",
+    ]
+    output = printed(own, capsys, lines)
+    assert "tickElection earlier, but no test reaches it yet.\nNext: raft::Raft::hup in " in output
+
+
+@pytest.mark.parametrize("whole", [False, True])
+def test_a_long_failure_keeps_its_first_difference_and_its_end(own, capsys, whole):
+    same = "x" * 9000
+    lines = [f"✗ {VOTE}   `run` is {same}ONE{same}, but should equal `b`, which is {same}TWO{same}"]
+    lines += [*["    a line"] * 1500, "    the reason"]
+    output = printed(own, capsys, lines, whole, printed=[same])
+    assert len(output) < 3000 and all(text in output for text in ("ONE", "TWO", "the reason"))
+
+
+def test_a_failure_has_the_hint_for_its_test(own):
+    failure = failures.Failure("Election.TheLongestTimeoutsAreDrawnLikeOthers", ("wrong",))
+    assert "overflow" in pointers.lines(own, Search([], {}), failure)[-1]
 
 
 def test_a_voting_bug_does_not_hide_behind_other_failures(own, capsys):

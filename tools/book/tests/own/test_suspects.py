@@ -8,7 +8,7 @@ import pytest
 
 from book.common import process
 from book.cpp import cmake
-from book.own import failures, pointers, run_tests, stubbing
+from book.own import failures, pointers, probes, run_tests, stubbing
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.suspects import Search
@@ -109,9 +109,32 @@ def test_the_readers_helper_is_named(mirror: run_tests.Mirror) -> None:
     assert "The mistake may be in your helper one." in report(mirror, source)
 
 
-def test_a_function_with_a_renamed_parameter_is_the_first_guess(mirror: run_tests.Mirror) -> None:
-    output = report(mirror, REWORDED.replace("count", "n").replace("+=", "-="))
-    assert "uncertain. Of your functions, the test runs Raft::send, " in output
+@pytest.mark.parametrize("name", ["n", "sent"])
+def test_a_function_with_a_renamed_parameter_is_traced(mirror: run_tests.Mirror, name: str) -> None:
+    output = report(mirror, REWORDED.replace("count", name).replace("+=", "-="))
+    assert output.startswith(FOUND.format("Raft::send"))
+
+
+@pytest.mark.slow
+def test_tracing_resumes_when_a_renamed_field_is_restored(mirror: run_tests.Mirror) -> None:
+    wrong = REWORDED.replace("+=", "-=")
+    assert "uncertain" in report(mirror, wrong.replace("sent", "total"))
+    later = run_tests.Mirror(mirror.folder, mirror.tree)
+    assert report(later, wrong).startswith(FOUND.format("Raft::send"))
+
+
+def test_an_overload_with_a_renamed_parameter_has_the_books_body(mirror: run_tests.Mirror) -> None:
+    book = BOOK.replace("void poll()", "void send()")
+    mirror.folder.save({PATH: book})
+    (probe,) = probes.find(mirror.folder, {PATH: book.replace("count", "n").replace("+=", "-=")})
+    assert "sent += n;" in probe.replacement
+
+
+def test_an_error_disables_only_the_probes_that_caused_it(mirror: run_tests.Mirror) -> None:
+    found = list(probes.find(mirror.folder, {PATH: REWORDED}))
+    assert not probes.incompatible_in("undefined reference to `raft::Raft::become()'", found)
+    errors = f"{PATH}:{found[0].line}:9: error: no\n{PATH}:{found[1].line}:9: note: candidate"
+    assert probes.incompatible_in(errors, found) == {found[0].id}
 
 
 def test_a_helper_whose_definition_was_deleted_is_not_needed(mirror: run_tests.Mirror) -> None:

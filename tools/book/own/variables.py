@@ -1,0 +1,72 @@
+"""Finds a function's parameters and local variables, whose names the reader may choose freely.
+
+The search uses patterns and no compiler, so callers must tolerate a missed declaration.
+"""
+
+from __future__ import annotations
+
+import re
+
+from book.own.bodies import Function
+
+NOT_CODE = r""""(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)'|//.*|/\*[\s\S]*?\*/"""
+# The group is a name that no object or scope qualifies.
+NAME = re.compile(rf"{NOT_CODE}|\.\.\.|(?:\.|->|::)\s*\w+|\b([A-Za-z_]\w*)\b(?!::)")
+DECLARATION = re.compile(
+    r"(?:\b(?!(?:return|else|case|delete|new|do|goto)\b)\w+|(?<![\s-])>)(?:[&*]*\s+|\s+[&*]+)"
+    r"([a-z_]\w*)(?=\s*(?:[;,(){\[]|=(?!=)|:(?!:)))"
+)
+BINDING = re.compile(r"\bauto[&\s]*\[([\w,\s]+)\]")
+
+
+def parameters(function: Function) -> list[tuple[str, str]]:
+    """Returns the type and the name of each parameter. An unnamed parameter's name is empty."""
+    depth, texts = 0, [""]
+    for char in function.arguments.replace("()(", "(", 1).replace("() (", "(", 1)[1:]:
+        depth += (char in "(<{[") - (char in ")>}]")
+        if depth < 0:
+            break
+        if char == "," and not depth:
+            texts.append("")
+        else:
+            texts[-1] += char
+    declared = [text.partition("=")[0].strip().removeprefix("const ") for text in texts if text]
+    split = (text.rpartition(" ") for text in declared)
+    return [(kind, name) if kind else (name, "") for kind, _, name in split]
+
+
+def _inputs(function: Function) -> set[str]:
+    return {name for _, name in parameters(function) if name}
+
+
+def used(body: str) -> set[str]:
+    return set(NAME.findall(body)) - {""}
+
+
+def local(body: str) -> set[str]:
+    code = re.sub(NOT_CODE, " ", body)
+    bound = re.findall(r"\w+", " ".join(BINDING.findall(code)))
+    return {*DECLARATION.findall(code), *bound}
+
+
+def with_parameters_of(yours: Function, book: Function) -> str:
+    """Returns the book's body, rewritten to use the reader's names for the parameters."""
+    ours, theirs = ([name for _, name in parameters(one)] for one in (book, yours))
+    if len(ours) != len(theirs):
+        return book.body
+    # The reader's name may hide a local variable or a member that the book's body uses.
+    locals_ = local(book.body)
+    names = {name: f"{name}OfTheBook" if name in locals_ else f"this->{name}" for name in theirs}
+    names |= {old: new or old for old, new in zip(ours, theirs, strict=True)}
+    return NAME.sub(lambda found: names.get(found[1], found[0]), book.body)
+
+
+def clash(old: Function, yours: Function, new: Function, merged: str) -> bool:
+    """Whether the body `merged` lacks the declaration of a variable that it uses, or has one from
+    each side."""
+    before, mine, after = (local(one.body) | _inputs(one) for one in (old, yours, new))
+    declared = local(merged) | _inputs(yours) | (_inputs(new) - _inputs(old))
+    # A name that either side uses without a declaration is a member or a function.
+    outer = (used(yours.body) - mine) | (used(new.body) - after)
+    missing = (used(merged) & (mine | after)) - declared - outer
+    return bool(missing or (after - before) & mine)
