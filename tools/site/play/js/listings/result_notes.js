@@ -84,11 +84,17 @@ export class ResultNotes {
     );
     this.#test.append(box);
     this.#player.go(this.#player.run.last.number);
+    const revealFailure = () => {
+      box.classList.add("is-watched");
+      this.#player.failure.scrollIntoView({ block: "nearest" });
+    };
+    for (const type of ["click", "change"])
+      this.#player.controls.bar.addEventListener(type, revealFailure);
     const watch = () => {
       box.open = true;
-      box.classList.add("is-watched");
       this.#player.play();
-      for (const part of [box, this.#player.failure]) part.scrollIntoView({ block: "nearest" });
+      box.scrollIntoView({ block: "nearest" });
+      revealFailure();
     };
     this.#above.append(button(_("Watch the failing run"), watch, { class: "listing-watch" }));
   }
