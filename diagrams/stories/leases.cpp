@@ -1,0 +1,205 @@
+// The story of the chapter on leases: Ada's 10-second lease is renewed at second 6, gets
+// a new leader at second 13, and expires at second 24. Each failure replays that run.
+#include <gtest/gtest.h>
+
+#include "lease/rounds.hpp"
+#include "lease/trio_test.hpp"
+#include "story.hpp"
+
+namespace story {
+namespace {
+
+namespace pb = etcdserverpb;
+using lease::Action, lease::Millis, raft::NodeId;
+
+const Line kExpired{
+    .name = "expired",
+    .file = "code/lease/lessor.cpp",
+    .text = "if (expiry >= round.began",
+    .show = "expiry = {expiry}, round.began = {round.began}, round.now = {round.now}",
+    .before = true};
+const Line kLeads{.name = "leads",
+                  .file = "code/raft/propose_in_term.hpp",
+                  .text = "const bool leads",
+                  .show = "term = {term}, node.term() = {node.term()}, leads = {leads}"};
+const Line kConfirm{.name = "confirm",
+                    .file = "code/lease/rounds.cpp",
+                    .text = "member.now >= confirmedAt_ + kGrace",
+                    .show = "member.now = {member.now}, confirmedAt_ = {confirmedAt_}",
+                    .before = true};
+
+constexpr lease::Id kLease = 7;
+constexpr Millis kElectionTimeout = 1000;
+constexpr Index kFirst = 3, kLast = 7;
+
+std::string nameOf(const raftpb::Entry& entry) {
+  if (entry.data.empty()) return "empty";
+  const pb::Request request = apply::requestIn(entry)->request;
+  if (std::holds_alternative<pb::LeaseGrantRequest>(request)) return "grant";
+  if (std::holds_alternative<pb::LeaseRevokeRequest>(request)) return "revoke";
+  return std::holds_alternative<pb::PutRequest>(request) ? "put" : "marker";
+}
+
+/// Three members and their rounds. Member 1 leads, and has granted the lease at second 0.
+struct Members : lease::Trio {
+  Members() {
+    lead(1, 0);
+    propose(1,
+            {pb::LeaseGrantRequest{10, kLease}, pb::PutRequest{"lock", "Ada", kLease}});
+    EXPECT_EQ(round(1, 0), Action::Answer);
+  }
+
+  lease::Rounds& rounds(NodeId id) {
+    return allRounds.try_emplace(id, kElectionTimeout).first->second;
+  }
+
+  lease::MemberView view(NodeId id, Millis now) {
+    Member& its = members.at(id);
+    return {its.lessor, its.state.leases, its.node->lead() == id ? its.node->term() : 0,
+            now};
+  }
+
+  /// Runs a round up to its proposal. Only a stuck member fails to get a confirmation.
+  Action round(NodeId id, Millis now, const std::vector<lease::Id>& keepAlives = {}) {
+    const Action action =
+        rounds(id).begin({.keepAlives = keepAlives, .cutoff = now}, view(id, now));
+    if (action != Action::Confirm) return action;
+    if (id == stuck)
+      return rounds(id).afterConfirm(false, view(id, now + kElectionTimeout));
+    return rounds(id).afterConfirm(true, view(id, now));
+  }
+
+  void lead(NodeId id, Millis now) {
+    EXPECT_FALSE(members.at(id).node->campaign());
+    work();
+    EXPECT_EQ(round(id, now), Action::Answer);
+  }
+
+  void renew() { EXPECT_EQ(round(1, 6'000, {kLease}), Action::Answer); }
+
+  void changeLeader() {
+    stuck = 1;
+    lead(2, 13'000);
+  }
+
+  void resume() {
+    stuck = raft::kNone;
+    work();
+  }
+
+  void proposeDecision(NodeId id) {
+    propose(id, rounds(id).requests(), rounds(id).term());
+  }
+  Millis expiry(NodeId id) { return members.at(id).lessor.expiries_.at(kLease); }
+  bool hasLock(NodeId id) { return !members.at(id).state.kv.range({"lock"})->empty(); }
+
+  Row row(NodeId id) {
+    const Member& its = members.at(id);
+    Row row{.label = text("member ", id), .from = kFirst};
+    row.state = id == stuck ? "down" : its.node->lead() == id ? "leader" : "follower";
+    const auto entries = its.log->entries(kFirst, its.log->lastIndex() + 1, UINT64_MAX);
+    for (const raftpb::Entry& entry : *entries)
+      row.cells.push_back({.text = nameOf(entry)});
+    const bool hasTimer = its.lessor.expiries_.contains(kLease);
+    return row.with({fact("lock", hasLock(id) ? "Ada" : "free"),
+                     fact("expiry", hasTimer ? text(expiry(id) / 1000, " s") : "none")});
+  }
+
+  std::vector<Row> rows() { return {row(1), row(2)}; }
+
+  std::map<NodeId, lease::Rounds> allRounds;
+};
+
+Members atSecond13() {
+  Members members;
+  members.renew();
+  members.changeLeader();
+  return members;
+}
+
+void expire(Story& story) {
+  Members members;
+  EXPECT_EQ(members.expiry(1), 10'000);
+  story.draw("grant", members.rows());
+  members.renew();
+  EXPECT_EQ(members.expiry(1), 16'000);
+  story.draw("renew", members.rows());
+  members.changeLeader();
+  EXPECT_EQ(members.expiry(2), 24'000);
+  story.draw("promote", members.rows());
+
+  EXPECT_EQ(members.rounds(2).begin({.cutoff = 23'800}, members.view(2, 24'100)),
+            Action::Answer);
+  values(kExpired, "the slow round");
+  EXPECT_EQ(members.round(2, 24'200), Action::Propose);
+  values(kExpired, "the next round");
+  members.proposeDecision(2);
+  EXPECT_FALSE(members.hasLock(2));
+  story.draw("revoke", members.rows());
+}
+
+void oldLeaderRevokes(Story& story) {
+  std::vector<Row> rows;
+  for (const bool isInTerm : {false, true}) {
+    Members members = atSecond13();
+    EXPECT_EQ(members.round(2, 15'000, {kLease}), Action::Answer);
+    EXPECT_EQ(members.expiry(2), 25'000);
+    EXPECT_EQ(members.round(1, 17'000), Action::Propose);
+    members.resume();
+    if (rows.empty()) rows = {members.row(1).under("At second 17"), members.row(2)};
+    members.propose(1, members.rounds(1).requests(),
+                    isInTerm ? members.rounds(1).term() : 0);
+    EXPECT_EQ(members.hasLock(2), isInTerm);
+    if (isInTerm) continue;
+    rows.push_back(members.row(2).under("If member 1 forwards its revocation"));
+    rows.back().cells.back().look = "bad";
+  }
+  EXPECT_EQ(values(kLeads, "member 1 at second 17"),
+            "term = 1, node.term() = 2, leads = false");
+  story.startFrom({});
+  story.draw("forward", rows);
+}
+
+void oldLeaderRenews() {
+  Members members = atSecond13();
+  EXPECT_EQ(members.round(1, 15'000, {kLease}), Action::Reject);
+  values(kConfirm, "member 1 at second 15");
+  EXPECT_EQ(members.expiry(1), 16'000);
+  EXPECT_EQ(members.rounds(1).suspendedUntil_, 18'000);
+}
+
+void retry(Story& story) {
+  std::vector<Row> rows;
+  for (const bool isDropped : {false, true}) {
+    Members members = atSecond13();
+    members.resume();
+    EXPECT_EQ(members.round(2, 24'200), Action::Propose);
+    members.stuck = 2;
+    if (!isDropped) members.proposeDecision(2);
+    EXPECT_EQ(members.rounds(2).afterPropose(false, members.view(2, 24'700)),
+              Action::ProposeAgain);
+    members.proposeDecision(2);
+    members.resume();
+    EXPECT_EQ(members.rounds(2).afterPropose(true, members.view(2, 25'000)),
+              Action::Answer);
+    EXPECT_EQ(members.round(2, 25'000, {kLease}), Action::Answer);
+    EXPECT_EQ(members.hasLock(2), isDropped);
+    if (isDropped) EXPECT_EQ(members.expiry(2), 35'000);
+    rows.push_back(members.row(2).under(isDropped ? "If the revocation was dropped"
+                                                  : "If the revocation was slow"));
+    rows.back().cells.back().look = "focus";
+    rows.back().isEvent = true;
+  }
+  story.draw("retry", rows);
+}
+
+TEST(Story, Leases) {
+  Story story(kFirst, kLast);
+  expire(story);
+  oldLeaderRevokes(story);
+  oldLeaderRenews();
+  retry(story);
+}
+
+}  // namespace
+}  // namespace story
