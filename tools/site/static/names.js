@@ -156,7 +156,8 @@
   }
 
   function hideIfOutside({ target }) {
-    if (!popup.contains(target) && target !== shown) hide();
+    const isPressed = shown?.href === ""; // the press gives the listing the focus
+    if (!popup.contains(target) && target !== shown && !isPressed) hide();
   }
 
   /** A selection cannot start in a link, so a name is plain text while the mouse presses it. */
@@ -164,8 +165,10 @@
     const href = target.matches(NAME) && target.getAttribute("href");
     if (!href || pointerType !== "mouse" || button !== 0 || ctrlKey) return;
     target.removeAttribute("href");
-    for (const type of ["pointerup", "pointercancel"])
-      addEventListener(type, () => target.setAttribute("href", href), { once: true });
+    target.removeAttribute("tabindex");
+    const restore = () => Object.assign(target, { href, tabIndex: -1 });
+    addEventListener("pointerup", restore, { once: true });
+    addEventListener("pointercancel", restore, { once: true });
   }
 
   document.addEventListener("pointerdown", allowSelection);
