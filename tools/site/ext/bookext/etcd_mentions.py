@@ -15,6 +15,7 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
+from bookext.subheadings import divided
 from weave.etcd import links, origins
 from weave.etcd.origins import Origin
 from weave.pages import flags
@@ -88,6 +89,10 @@ def _ancestors(node: nodes.Node) -> Iterator[nodes.Element]:
 def location_of(page: str, node: nodes.Node) -> Location:
     """Returns the innermost section around a node. The page's top section needs no anchor."""
     sections = [one for one in _ancestors(node) if isinstance(one, nodes.section)]
+    enclosing = {id(one) for one in (node, *_ancestors(node))}
+    for anchors, heading, content in divided(sections[0])[1:] if sections else ():
+        if any(id(part) in enclosing for part in content):
+            return Location(page, anchors[0], heading)
     anchor = sections[0]["ids"][0] if len(sections) > 1 else ""
     return Location(page, anchor, sections[0][0].astext() if sections else "")
 

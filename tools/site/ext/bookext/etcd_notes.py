@@ -19,6 +19,7 @@ from docutils import nodes
 from sphinx.application import Sphinx
 
 from bookext import etcd_mentions
+from bookext.subheadings import divided
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
 from weave.etcd import files, links
@@ -78,10 +79,10 @@ def collect(app: Sphinx, doctree: nodes.document) -> None:
         node["listing"].link if "listing" in node else links.from_url(node.get("refuri", ""))
         for node in doctree.findall(lambda one: isinstance(one, nodes.reference | nodes.container))
     )
-    sections = doctree.findall(nodes.section)
+    parts = (part for section in doctree.findall(nodes.section) for part in divided(section))
     app.env.metadata[app.env.docname].update(
         etcd_paths={link.path for link in found if link},
-        headings={anchor: one[0].astext() for one in sections for anchor in one["ids"]},
+        headings={anchor: heading for anchors, heading, _content in parts for anchor in anchors},
     )
 
 

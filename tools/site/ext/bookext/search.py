@@ -19,6 +19,7 @@ from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
 from bookext import etcd_mentions, symbols
+from bookext.subheadings import divided
 from weave.etcd import origins
 from weave.files import GENERATED, write_if_changed
 from weave.pages.words import _
@@ -86,13 +87,13 @@ def _text(children: list[nodes.Node]) -> str:
 
 def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
     """Yields each section's own text. The first section is the top of the page."""
-    for number, section in enumerate(doctree.findall(nodes.section)):
-        title = section.next_node(nodes.title)
-        text = _text([child for child in section.children if child is not title])
+    parts = (part for section in doctree.findall(nodes.section) for part in divided(section))
+    for number, (anchors, heading, content) in enumerate(parts):
+        text = _text(content)
         if number == 0:
             yield {"heading": "", "text": text}
         else:
-            yield {"heading": title.astext(), "anchor": section["ids"][0], "text": text}
+            yield {"heading": heading, "anchor": anchors[0], "text": text}
 
 
 def _page(docname: str, title: str, url: str, doctree: nodes.document) -> Record:

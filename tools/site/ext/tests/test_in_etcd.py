@@ -74,6 +74,12 @@ Call path
       node.stepWithWaitOption node.go#L6-L8: Starts.
       node.stepWithWaitOption node.go#L9: Sends.
 
+   .. _waiting:
+
+   .. rubric:: Waiting
+
+   Then ``stepWait`` returns.
+
 Summary
 -------
 
@@ -110,6 +116,14 @@ def test_slides_search_and_index_read_a_block_as_ordinary_text(book: Path) -> No
     assert {"Propose", "The function stepWait fills the mailbox."} <= set(passages)
     found = etcd_mentions.mentions("page", tree, {"stepWait": Origin("node.go", "node.stepWait")})
     assert "node.stepWait" in [name.text for name, _location, _weight in found]
+
+
+def test_search_and_index_link_to_a_subheading_in_a_block(book: Path) -> None:
+    tree = pickle.loads((book / "doctrees/chapters/front-door.doctree").read_bytes())
+    record = {"heading": "Waiting", "anchor": "waiting", "text": "Then stepWait returns."}
+    assert record in search._sections(tree)
+    *_, literal = tree.findall(nodes.literal)
+    assert etcd_mentions.location_of("page", literal).anchor == "waiting"
 
 
 def test_a_comparison_stays_inside_its_block_and_paper_keeps_the_block(book: Path) -> None:
