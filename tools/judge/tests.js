@@ -152,7 +152,7 @@ export function printed(said, failures = []) {
 const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");
 
 // GoogleTest's own lines, and libc++'s line for what `fell` already says in words.
-const NOT_OF_CRASH = /^(\[|Note: |Running main|bad_alloc was thrown)/;
+const NOT_OF_CRASH = /^(\[|Note: |Running main)|bad_alloc was thrown/;
 
 /** Why a program ended in the middle: its own line about it, or what befell it. */
 export function lastWords({ said, fell, code }) {
