@@ -189,10 +189,12 @@ def test_a_note_that_does_not_fit_the_source_is_rejected(keys: list[str], proble
 
 
 def test_every_note_of_the_book_names_an_explaining_section() -> None:
+    headings = r"^(.+)\n[-=^]{3,}$", r"^ +\.\. _([\w-]+):\n\n +\.\. rubric::"
     sections = {
         f"{page.stem}#{make_id(heading)}"
         for page in (ROOT / "chapters").glob("*.rst")
-        for heading in re.findall(r"^(.+)\n[-=^]{3,}$", page.read_text("utf-8"), re.MULTILINE)
+        for pattern in headings
+        for heading in re.findall(pattern, page.read_text("utf-8"), re.MULTILINE)
         if make_id(heading) not in REVIEW_SECTIONS
     }
     named = {value.split()[0] for rows in table(ROOT).values() for value in rows.values()}
