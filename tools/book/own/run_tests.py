@@ -24,6 +24,8 @@ from weave.locks import exclusive
 
 BUILD_DIR = BUILD / "own"
 TEST = "_test.cpp"
+# Suites that test a module from another module's folder, as patterns for "folder/Suite".
+TESTED_ELSEWHERE = {"csp": "explore/*", "node": "explore/*", "raft": "rafttest/Interaction"}
 
 
 def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, list[str]]:
@@ -57,12 +59,15 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
 def earlier_suites(own: Folder, done: dict[str, list[str]]) -> dict[str, list[str]]:
     """Returns the suites, other than `done`, of the modules whose code the reader has changed."""
     changed = {room_of(path) for path in own.edited() if not path.endswith(TEST)}
-    return {
-        module: remaining
-        for module, names in suites(own, everything=True).items()
-        if module in changed
-        if (remaining := [name for name in names if name not in done.get(module, ())])
-    }
+    wanted = [f"{module}/*" for module in changed]
+    wanted += [each for module, each in TESTED_ELSEWHERE.items() if module in changed]
+    found: dict[str, list[str]] = {}
+    for module, names in suites(own, everything=True).items():
+        for name in names:
+            is_wanted = any(fnmatchcase(f"{module}/{name}", each) for each in wanted)
+            if is_wanted and name not in done.get(module, ()):
+                found.setdefault(module, []).append(name)
+    return found
 
 
 def pattern(names: list[str]) -> str:

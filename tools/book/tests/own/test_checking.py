@@ -120,10 +120,26 @@ def test_a_stage_is_not_done_while_an_earlier_test_of_a_changed_module_fails(fin
     assert commands.check(finished, False, "")
     finished.write("code/csp/lock.hpp", finished.text("code/csp/lock.hpp") + "int mine();\n")
     assert not commands.check(finished, False, "")
-    assert list(runs[-1]) == ["csp"] and "Select" not in runs[-1]["csp"]
+    assert list(runs[-1]) == ["csp", "explore"] and "Select" not in runs[-1]["csp"]
     assert commands.check(finished, False, "Select.*")
     with pytest.raises(Refusal, match=r"SELECT is not done: 1 test failed, starting with Lock\.A"):
         commands.advance(finished, force=False)
+
+
+@pytest.mark.parametrize(
+    ("path", "module", "suite"),
+    [
+        ("code/csp/channel.hpp", "explore", "ChannelInEveryOrder"),
+        ("code/node/node.hpp", "explore", "DoorsInEveryOrder"),
+        ("code/raft/raft.hpp", "rafttest", "Interaction"),
+    ],
+)
+def test_a_changed_modules_tests_in_another_folder_run_too(tmp_path, path, module, suite):
+    own = folder.Folder(tmp_path, story.load().stage("TRANSFER"))
+    workspace.write(tmp_path, workspace.tree("TRANSFER"))
+    own.write(path, own.text(path) + "int mine();\n")
+    earlier = run_tests.earlier_suites(own, run_tests.suites(own))
+    assert len(earlier) == 2 and suite in earlier[module]
 
 
 def test_earlier_tests_wait_until_the_stages_tests_pass(own, monkeypatch):
