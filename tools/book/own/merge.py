@@ -39,6 +39,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     if layout.equal_ignoring_whitespace(yours, before) or yours == after:
         return Merged(after)
     old, written, new = by_name([before, yours, after] if code else [""] * 3)
+    written = variables.keyed_like(written, old)
     # An editor may have split a body that is one line in the book.
     multiline = {
         name for side in (old, written, new) for name, one in side.items() if "\n" in one.body

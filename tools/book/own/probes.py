@@ -49,8 +49,9 @@ def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
             written, *books = by_name([text, *versions])
         except ValueError:
             continue  # the compiler will report the unmatched bracket
+        books = [variables.keyed_like(book, written) for book in books]
         for key, yours in written.items():
-            known = [one for book in books if (one := book.get(key) or _overload(book, yours))]
+            known = [book[key] for book in books if key in book]
             texts = [variables.with_parameters_of(yours, one) for one in known]
             if any(layout.equal_ignoring_whitespace(yours.body, each) for each in texts):
                 continue
@@ -59,16 +60,6 @@ def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
             signature = " ".join(above[yours.line - 1 :])
             body = _on_one_line(replace(book, body=texts[0]), signature) if book else ""
             yield Probe(name, path, len(above), yours, book, body)
-
-
-def _overload(book: dict[str, Function], yours: Function) -> Function | None:
-    """Finds an overloaded function by its types, because its key has the parameters' names."""
-
-    def signature(one: Function) -> list[str]:
-        types = [kind for kind, _ in variables.parameters(one)]
-        return [one.name, *types, one.arguments.rpartition(")")[2]]
-
-    return next((one for one in book.values() if signature(one) == signature(yours)), None)
 
 
 def _on_one_line(book: Function, signature: str) -> str:

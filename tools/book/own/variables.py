@@ -35,6 +35,20 @@ def parameters(function: Function) -> list[tuple[str, str]]:
     return [(kind, name) if kind else (name, "") for kind, _, name in split]
 
 
+def keyed_like(functions: dict[str, Function], others: dict[str, Function]) -> dict[str, Function]:
+    """Returns `functions` with the keys that they have in `others`. The keys of an overloaded
+    function differ if one side has renamed a parameter."""
+
+    def signature(one: Function) -> tuple[str, ...]:
+        return (one.name, *(kind for kind, _ in parameters(one)), one.arguments.rpartition(")")[2])
+
+    unmatched = {signature(one): key for key, one in others.items() if key not in functions}
+    return {
+        key if key in others else unmatched.pop(signature(one), key): one
+        for key, one in functions.items()
+    }
+
+
 def _inputs(function: Function) -> set[str]:
     return {name for _, name in parameters(function) if name}
 

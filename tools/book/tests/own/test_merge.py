@@ -228,8 +228,15 @@ def test_a_new_line_must_fit_the_names_of_the_readers_variables(old, new, added,
     "comment",
     [
         '// Where it must stop, a test looks for these words:\n  //   "a full ring"',
-        "// See chapter 11:\n  // Tests compare the log with etcd's, so write these messages:",
+        "// See the elections chapter:\n  // Tests compare the log with etcd's, so write these messages:",
     ],
 )
 def test_the_stubs_of_earlier_releases_are_recognized(comment):
     assert stubbing.is_unedited_stub(f'\n  {comment}\n  yoursToWrite("A", "f");\n')
+
+
+def test_an_overload_with_a_renamed_parameter_receives_the_books_change():
+    before = "void f(int from) {\n  mine(from);\n  one();\n}\n\nvoid f(char c) {\n  use(c);\n}\n"
+    after = before.replace("one();", "one();\n  two();")
+    merged = merge(before, before.replace("from", "sender"), after, BOOK)
+    assert merged.text == after.replace("from", "sender")
