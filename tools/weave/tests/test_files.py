@@ -74,7 +74,11 @@ ALLOWED_IMPORTERS = {
         "book/grading/at_home.py",  # everything that it imports is copied into handouts
         *("book/setup/npm.py", "book/tests/setup/test_npm.py"),  # npm's integrity hash
     },
-    "fcntl": {"weave/locks.py", "book/lab/cluster/disks.py"},  # disks.py simulates power cuts
+    "fcntl": {
+        "weave/locks.py",
+        "book/lab/cluster/disks.py",  # simulates power cuts
+        "book/own/confined.py",  # sets the size of a pipe
+    },
     "rich.table": {"book/common/tables.py"},
 }
 
