@@ -27,6 +27,18 @@ async function hover({ page, go }) {
   equal(requests, 1);
 }
 
+async function overContents({ page, go }) {
+  await page.setViewportSize({ width: 1366, height: 768 });
+  await go("chapters/what-is-committed");
+  await name(page, "committedIndex").click();
+  const [top, ...below] = await page.locator(POPUP).evaluate((popup) => {
+    const { right, y } = popup.getBoundingClientRect();
+    return document.elementsFromPoint(right - 5, y + 10).map((one) => one.className);
+  });
+  match(below.join(), /toc-drawer/);
+  match(top, /name-popup/);
+}
+
 async function keyboard({ page, go }) {
   await go(PAGE);
   const listing = page.locator("pre:has(.x-name:text-is('isUpToDate')):visible").first();
@@ -121,6 +133,7 @@ async function plainLink({ page, go }) {
 export async function checkNames(tools) {
   const visit = visitor(tools);
   await visit("names: hover loads a definition that links to its step", hover);
+  await visit("names: the table of contents does not cover a wide pop-up", overContents);
   await visit("names: Tab passes them, and the arrow keys visit them", keyboard);
   await visit("names: the mouse can select a name", select);
   await visit("names: a tap opens a definition that fits a phone", tap, PHONE);
