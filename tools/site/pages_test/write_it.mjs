@@ -93,6 +93,19 @@ export async function checkWriteIt({ axe, ...tools }) {
     ok(await answerIn(page).isVisible());
   });
 
+  await visit("no name links into the file of a closed answer", async ({ page, go }) => {
+    const names = ["spreadCommit", "openTerm", "sendHeartbeat"]; // the last is in another file
+    const links = (name) => page.locator(`a[href*="source/"]:has(> .sym:has-text("${name}"))`);
+    const counts = () => Promise.all(names.map((name) => links(name).count()));
+    await go(CHAPTER);
+    const before = await counts();
+    ok(before.every(Boolean));
+    await page.locator(SWITCH).check();
+    deepEqual(await counts(), [0, 0, before[2]]);
+    await page.locator(".write-it-notice button:visible").first().click();
+    deepEqual(await counts(), before);
+  });
+
   await visit("links and search results lead to the exercise or notice", async ({ page, go }) => {
     await turnOn(page);
     await go(CHAPTER);
@@ -178,4 +191,15 @@ export async function checkWriteItEditors(tools) {
     await page.locator("raft-listings").getByText("My edit").waitFor();
   };
   await visitor(tools)("write it: saved work opens, and a pass reveals the answer", body, LAPTOP);
+
+  // "Run" names no file, so the editor opens its first file, which has this chapter's answer.
+  await visitor(tools)("write it: Run does not show the answer's file", async ({ page, go }) => {
+    await turnOn(page);
+    await go("chapters/snapshot-files");
+    await page.locator(".b-run .listing-open:visible").first().click();
+    const editor = page.locator("raft-listings .cm-content");
+    await editor.waitFor({ state: "attached", timeout: TIMEOUT_MS });
+    ok(await editor.isHidden(), "the editor shows the file");
+    ok(await page.locator("raft-listings .write-it-notice").isVisible());
+  });
 }

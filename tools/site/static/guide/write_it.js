@@ -16,6 +16,7 @@
   const root = document.documentElement;
   const fills = JSON.parse(document.currentScript.dataset.fills); // {anchor, stage, files, twins}
   const pressed = new Set(attempt(() => sessionStorage.getItem(PRESSED).split(" ")));
+  const sourceLinks = new Map(); // {href, ids} for each name that links into a file with answers
   let unsaved = null; // the choice, if the browser refuses to store it
 
   const isOn = () => (unsaved ?? attempt(() => localStorage.getItem(KEY))) === "on";
@@ -89,6 +90,15 @@
     for (const figure of figures) addNotice(figure, id, sentenceFor(figure));
   }
 
+  /** A name in the text or in a brief may link to a source page, which closes nothing. */
+  function findSourceLinks() {
+    for (const link of all('a[href*="source/"]:has(> code.sym)')) {
+      const isTarget = (file) => link.hash.startsWith(`#${file.replace(/[\W_]/g, "-")}-L`);
+      const ids = Object.keys(fills).filter((id) => fills[id].files.some(isTarget));
+      if (ids.length) sourceLinks.set(link, { href: link.getAttribute("href"), ids });
+    }
+  }
+
   /** Makes the page match the choice and the exercises' marks. */
   function update() {
     const on = isOn();
@@ -107,6 +117,10 @@
       part.toggleAttribute("data-revealed", !part.dataset.answers.split(" ").some(isClosed));
     for (const notice of all(".write-it-notice"))
       notice.hidden = !isClosed(notice.dataset.exercise);
+    for (const [link, { href, ids }] of sourceLinks) {
+      if (ids.some(isClosed)) link.removeAttribute("href");
+      else link.href = href;
+    }
   }
 
   /** Updates the page. The exercise being solved, or else the first text in view, does not move. */
@@ -172,6 +186,7 @@
 
   function start() {
     for (const [id, fill] of Object.entries(fills)) prepare(id, fill);
+    findSourceLinks();
     for (const label of all(".write-it-switch"))
       document.querySelector(".chapter-number")?.append(label.cloneNode(true));
     for (const box of all(".write-it-switch input")) box.addEventListener("change", toggle);

@@ -176,7 +176,7 @@ export class Bench {
       this.edits = edits;
       this.#load(); // which clears the editor's undo history
     }
-    if (!file) return;
+    if (!file) return globalThis.BOOK_WRITE_IT?.closeFile(this.editor.shown, this.box);
     this.#show(file);
     this.editor.jumpToLine(movedLine(originals[file], this.editor.files[file], line));
     if (!bug && wide.matches && document.activeElement === this.go) this.editor.focus();
