@@ -228,7 +228,7 @@ def test_a_new_line_must_fit_the_names_of_the_readers_variables(old, new, added,
     "comment",
     [
         '// Where it must stop, a test looks for these words:\n  //   "a full ring"',
-        "// See the elections chapter:\n  // Tests compare the log with etcd's, so write these messages:",
+        "// See the chapter:\n  // Tests compare the log with etcd's, so write these messages:",
     ],
 )
 def test_the_stubs_of_earlier_releases_are_recognized(comment):
