@@ -6,6 +6,7 @@ import pytest
 
 from book.own import bodies, layout, stubbing
 from book.own.merge import merge
+from weave import story
 
 BOOK = "the book, SELECT"
 FILE = """#include <vector>
@@ -228,7 +229,8 @@ def test_a_new_line_must_fit_the_names_of_the_readers_variables(old, new, added,
     "comment",
     [
         '// Where it must stop, a test looks for these words:\n  //   "a full ring"',
-        "// See the chapter:\n  // Tests compare the log with etcd's, so write these messages:",
+        f"// See chapter {story.load().chapter('elections').number}:\n"
+        "  // Tests compare the log with etcd's, so write these messages:",
     ],
 )
 def test_the_stubs_of_earlier_releases_are_recognized(comment):
