@@ -36,7 +36,8 @@ const called = (entry) => {
 
 /** Returns {promise, words, position} for the first violated guarantee, or null. */
 export function findViolation(run, judge) {
-  // The leader of each term, and for each index the first entry applied and its node.
+  // The leader of each term, and for each index the first entry applied, its node and that node's
+  // term. An entry can be committed in a later term than its own.
   const seen = { leaders: new Map(), applied: new Map(), base: baseOf(run) };
   for (let position = 0; position <= run.length; position += 1) {
     const before = run.moments[position - 1]?.nodes;
@@ -89,8 +90,8 @@ function secondLeader({ id, term }, leaders) {
 /** Checks that a new leader has every entry that was committed before its term. */
 function lacks(node, applied, base) {
   const missing = [...applied].filter(
-    ([index, { term }]) =>
-      index >= node.first && term < node.term && entryAt(node, index)?.term !== term,
+    ([index, { term, appliedIn }]) =>
+      index >= node.first && appliedIn < node.term && entryAt(node, index)?.term !== term,
   );
   if (!missing.length) return undefined;
   const [index, entry] = missing.find(([, each]) => dataIn(each)) ?? missing[0];
@@ -108,7 +109,7 @@ function differs(node, before, applied, base) {
   for (let index = Math.max(node.first, before + 1); index <= node.applied; index += 1) {
     const ownEntry = entryAt(node, index);
     const first = applied.get(index);
-    if (!first && ownEntry) applied.set(index, { ...ownEntry, id: node.id });
+    if (!first && ownEntry) applied.set(index, { ...ownEntry, id: node.id, appliedIn: node.term });
     if (first && ownEntry && first.term !== ownEntry.term)
       return {
         promise: "kept",
