@@ -52,7 +52,7 @@
   }
 
   function content(link) {
-    const entry = globalThis.BOOK_NAMES?.[link.dataset.name];
+    const entry = globalThis.BOOK_NAMES?.[link.textContent]?.[link.dataset.name];
     const note = (text) => make("p", {}, text);
     if (!entry)
       return [

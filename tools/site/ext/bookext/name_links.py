@@ -141,12 +141,15 @@ def add_to_page(
     if doctree is None or not data.get("name_targets"):
         file.unlink(missing_ok=True)
         return
-    tags, popups = {}, {}
+    tags = {}
+    # A link's text and a number select its pop-up. Digests would not compress in the page.
+    popups: dict[str, list[dict[str, Any]]] = {}
     for version, target in data["name_targets"].items():
         use = data["names"].uses[version]
         href = escape(_address(app, page, target.listing) if target.listing else use.source)
-        tags[version] = f'<a class="x-name" tabindex="-1" href="{href}" data-name="{version}">'
-        popups[version] = _popup(app, page, use, target, doctree["name_definitions"][version])
+        named = popups.setdefault(use.symbol.qualified.rpartition("::")[2], [])
+        tags[version] = f'<a class="x-name" tabindex="-1" data-name="{len(named)}" href="{href}">'
+        named.append(_popup(app, page, use, target, doctree["name_definitions"][version]))
     context["body"] = _linked(context["body"], doctree["name_rows"], tags)
     # A script, unlike JSON, also loads in a page that was opened from the disk.
     script = f"globalThis.BOOK_NAMES = {json.dumps(popups, ensure_ascii=False)};\n"

@@ -39,14 +39,29 @@ def write_book(root: Path, settings: str = "") -> None:
     (root / "chapters/elections.rst").write_text(ELECTIONS)
 
 
+def links_in(root: Path, slug: str) -> list[tuple[str, str, dict[str, Any]]]:
+    """Builds the book, and returns the text, address and pop-up of each link in a chapter."""
+    subprocess.run([sys.executable, "-m", "sphinx", "-q", root, root / "out"], check=True)
+    page = (root / f"out/chapters/{slug}.html").read_text("utf-8")
+    script = (root / f"out/chapters/{slug}.names.js").read_text("utf-8")
+    links = re.findall(r'<a class="x-name"[^>]* data-name="(\d+)" href="([^"]*)">(\w+)</a>', page)
+    popups = json.loads(script.partition("=")[2].rstrip(";\n"))
+    assert set(popups) == {name for _, _, name in links}
+    return [(name, href, popups[name][int(number)]) for number, href, name in links]
+
+
 def build(root: Path) -> tuple[dict[str, str], dict[str, Any]]:
     """Returns the addresses and the pop-ups of the second chapter, by name."""
-    subprocess.run([sys.executable, "-m", "sphinx", "-q", root, root / "out"], check=True)
-    page = (root / "out/chapters/elections.html").read_text("utf-8")
-    script = (root / "out/chapters/elections.names.js").read_text("utf-8")
-    links = re.findall(r'<a class="x-name"[^>]* href="([^"]*)"[^>]*>(\w+)</a>', page)
-    popups = json.loads(script.partition("=")[2].rstrip(";\n")).values()
-    return {name: href for href, name in links}, {p["name"].split("::")[-1]: p for p in popups}
+    links = links_in(root, "elections")
+    return {name: href for name, href, _ in links}, {name: popup for name, _, popup in links}
+
+
+def test_functions_of_the_same_name_have_their_own_popups(tmp_path: Path) -> None:
+    write_book(tmp_path)
+    callers = "\n.. newborn:: raft::RaftLog::lastIndex\n\n.. newborn:: raft::RaftLog::lastEntryId\n"
+    (tmp_path / "chapters/log.rst").write_text(LOG + callers)
+    found = [popup["name"] for name, _, popup in links_in(tmp_path, "log") if name == "lastIndex"]
+    assert [*dict.fromkeys(found)] == ["raft::Storage::lastIndex", "raft::RaftLog::lastIndex"]
 
 
 def test_a_name_links_to_its_step_until_the_other_chapter_folds_the_listing(tmp_path: Path) -> None:
