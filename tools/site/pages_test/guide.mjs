@@ -26,6 +26,13 @@ const frames = (page) =>
     () => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))),
   );
 
+/** A headless browser keeps all tabs visible, so this function imitates a switch to another tab. */
+const hide = (page) =>
+  page.evaluate(() => {
+    Object.defineProperty(document, "hidden", { value: true });
+    document.dispatchEvent(new Event("visibilitychange"));
+  });
+
 /** The file names to which "Previous" and "Next" lead. */
 const neighbours = (page) =>
   Promise.all(
@@ -164,10 +171,22 @@ async function checkProgress(visit, { axe }) {
     await choose(other, "learn");
     await mark(page, "chapters/log").waitFor();
     await page.locator(".prev-page[href$='part-2.html']").waitFor();
+    await hide(other);
     await page.bringToFront();
     await toEnd(page);
     await mark(other, "chapters/majorities").waitFor();
     equal(await mark(other, "chapters/log").count(), 1);
+  });
+
+  await visit("guide: leaving a tab saves its position at once", async ({ page, go }) => {
+    await go("chapters/log");
+    await page.evaluate(() => {
+      globalThis.setTimeout = () => -1; // the delayed save never runs
+      document.getElementById("exercises").scrollIntoView();
+    });
+    await frames(page);
+    await hide(page);
+    match(JSON.parse(await stored(page, READING)).position.section, /^exercise/);
   });
 }
 

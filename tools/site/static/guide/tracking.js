@@ -42,6 +42,8 @@
     if (!document.hidden) timer ||= setTimeout(flush, SAVE_INTERVAL_MS);
   });
   addEventListener("pagehide", flush);
+  // localStorage has no lock, so a delayed save could overwrite a mark that the next tab has set.
+  document.addEventListener("visibilitychange", flush);
   // A tab in the background does not move the position, and neither does reopening the same page.
   if (!document.hidden && !isResumed) savePosition();
 
