@@ -10,10 +10,11 @@ from __future__ import annotations
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from book.own import layout, stubbing, variables
-from book.own.bodies import Function, by_name
+from book.own.bodies import Function, by_name, functions
 from book.own.folder import Folder
 from weave.digests import digest
 
@@ -52,7 +53,8 @@ def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
         books = [variables.keyed_like(book, written) for book in books]
         for key, yours in written.items():
             known = [book[key] for book in books if key in book]
-            texts = [variables.with_parameters_of(yours, one) for one in known]
+            qualified = partial(_qualified, recorded, yours)
+            texts = [variables.with_parameters_of(yours, one, qualified) for one in known]
             if any(layout.equal_ignoring_whitespace(yours.body, each) for each in texts):
                 continue
             name, book = digest(path, key)[:12], known[0] if known else None
@@ -60,6 +62,18 @@ def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
             signature = " ".join(above[yours.line - 1 :])
             body = _on_one_line(replace(book, body=texts[0]), signature) if book else ""
             yield Probe(name, path, len(above), yours, book, body)
+
+
+def _qualified(book: dict[str, str], caller: Function, name: str) -> str:
+    """Returns how `caller` can refer to a member or a free function although a parameter has the
+    same name."""
+    texts = (text for path, text in book.items() if stubbing.is_to_write(path) and name in text)
+    defined = {one.name for text in texts for one in functions(text)}
+    scopes = caller.name.split("::")[:-1]
+    if len(scopes) > 1 and "::".join([*scopes, name]) in defined:
+        return f"this->{name}"
+    free = (f"{namespace}::{name}" for namespace in (*scopes[:1], "base", "raftpb"))
+    return next((f"::{each}" for each in free if each in defined), f"this->{name}")
 
 
 def _on_one_line(book: Function, signature: str) -> str:

@@ -6,6 +6,7 @@ The search uses patterns and no compiler, so callers must tolerate a missed decl
 from __future__ import annotations
 
 import re
+from collections.abc import Callable
 
 from book.own.bodies import Function
 
@@ -63,14 +64,14 @@ def local(body: str) -> set[str]:
     return {*DECLARATION.findall(code), *bound}
 
 
-def with_parameters_of(yours: Function, book: Function) -> str:
-    """Returns the book's body, rewritten to use the reader's names for the parameters."""
+def with_parameters_of(yours: Function, book: Function, qualified: Callable[[str], str]) -> str:
+    """Returns the book's body, rewritten to use the reader's names for the parameters. `qualified`
+    returns an expression for a member or a function whose name such a parameter hides."""
     ours, theirs = ([name for _, name in parameters(one)] for one in (book, yours))
     if len(ours) != len(theirs):
         return book.body
-    # The reader's name may hide a local variable or a member that the book's body uses.
-    locals_ = local(book.body)
-    names = {name: f"{name}OfTheBook" if name in locals_ else f"this->{name}" for name in theirs}
+    hidden, locals_ = (set(theirs) - set(ours)) & used(book.body), local(book.body)
+    names = {name: f"{name}OfTheBook" if name in locals_ else qualified(name) for name in hidden}
     names |= {old: new or old for old, new in zip(ours, theirs, strict=True)}
     return NAME.sub(lambda found: names.get(found[1], found[0]), book.body)
 

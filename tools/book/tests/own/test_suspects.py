@@ -115,6 +115,15 @@ def test_a_function_with_a_renamed_parameter_is_traced(mirror: run_tests.Mirror,
     assert output.startswith(FOUND.format("Raft::send"))
 
 
+def test_a_parameter_may_have_the_name_of_a_function_that_the_book_calls(
+    mirror: run_tests.Mirror,
+) -> None:
+    book = BOOK.replace("struct Raft", "int amount(int n) { return n; }\nstruct Raft")
+    mirror.folder.save({PATH: book.replace("+= count", "+= amount(count)")})
+    output = report(mirror, book.replace("count", "amount").replace("+=", "-="))
+    assert output.startswith(FOUND.format("Raft::send"))
+
+
 @pytest.mark.slow
 def test_tracing_resumes_when_a_renamed_field_is_restored(mirror: run_tests.Mirror) -> None:
     wrong = REWORDED.replace("+=", "-=")
