@@ -26,9 +26,10 @@ const CORRECT = "";
 const REPEATS = 3;
 
 /**
- * Returns {passed, lines, said, diagnostics, broken, ran, failed, order}. `broken` means that the
- * answer does not compile. `ran` counts the tests that ran on the correct code, and `failed` names
- * those that failed there. `order` is the trace of the first failing thread interleaving.
+ * Returns {passed, lines, said, diagnostics, broken, ran, notRun, failed, order}. `broken` means
+ * that the answer does not compile. `ran` counts the tests that ran on the correct code, `notRun`
+ * those that `limits.maxHung` omitted, and `failed` names those that failed. `order` is the trace
+ * of the first failing thread interleaving.
  */
 export async function judge(exercise, files, world) {
   const refusal = refusalOf(files, exercise.starter);
@@ -49,6 +50,7 @@ export async function judge(exercise, files, world) {
     heard = "",
     lines = printed(heard),
     run,
+    notRun,
     order,
   } = await checkProgram(exercise, built.program, world, times);
   const failed = parts.filter((one) => !one.passed).map((one) => one.name);
@@ -58,6 +60,7 @@ export async function judge(exercise, files, world) {
     printed: lines,
     diagnostics: locations,
     ran,
+    notRun,
     failed,
     order,
   };
@@ -102,15 +105,15 @@ async function checkProgram({ runs, scenario }, program, world, times = 1) {
 async function tested(program, world, times) {
   let cases;
   let run = 0;
+  let notRun;
+  const tell = (done, total) => {
+    notRun = total - done;
+    world.tell(_("Testing"), done, total);
+  };
   try {
     do {
       run += 1;
-      cases = await runAll(
-        program,
-        world.limits,
-        (done, total) => world.tell(_("Testing"), done, total),
-        world.only,
-      );
+      cases = await runAll(program, world.limits, tell, world.only);
     } while (run < times && cases.every(({ how }) => how === "passed"));
   } catch (error) {
     if (!(error instanceof ListingFailed)) throw error;
@@ -134,6 +137,7 @@ async function tested(program, world, times) {
     heard,
     lines: cases.flatMap(({ said, failures }) => printed(said, failures)),
     run: chance ? run : 0,
+    notRun,
     order: cases.find(({ order }) => order)?.order,
     parts: cases.map(({ name, how, message, order }) =>
       part(name, how === "passed", [

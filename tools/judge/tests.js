@@ -12,6 +12,8 @@ import { read } from "../drawing/trace.js";
 /** Seconds for a test; for one once another has hung; and for one that is to fail. */
 export const PATIENT = { test: 20, impatient: 5, wrong: 10 };
 
+// Once the tests of a program have printed this much, the output of further tests is dropped.
+const MAX_OUTPUT_CHARACTERS = 10_000_000;
 const SKIPPED = /"result": "SKIPPED"/; // in GoogleTest's report
 
 /** The program could not even say which tests it has. */
@@ -39,15 +41,19 @@ export async function names(program, { test }, only = "") {
 /**
  * Every test's {name, how, message, said, failures, order}; `how` is passed, failed, crashed or
  * hung; `order` is the trace of the order of threads that failed, if there is one;
- * tell(done, total) hears of each.
+ * tell(done, total) hears of each. If `limits.maxHung` tests hang, the others are not run.
  */
 export async function runAll(program, limits, tell = () => {}, only = "") {
   const cases = [];
   const all = await names(program, limits, only);
   tell(0, all.length);
+  let characters = 0;
   for (const name of all) {
-    const limit = cases.some(({ how }) => how === "hung") ? limits.impatient : limits.test;
-    cases.push(await runOne(program, name, limit));
+    const hung = cases.filter(({ how }) => how === "hung").length;
+    if (hung === limits.maxHung) break;
+    const one = await runOne(program, name, hung ? limits.impatient : limits.test);
+    cases.push(characters < MAX_OUTPUT_CHARACTERS ? one : { ...one, said: "" });
+    characters += one.said.length;
     tell(cases.length, all.length);
   }
   return cases;

@@ -38,6 +38,7 @@ class Verdict:
     # The part of a long report that can be collapsed: the range of lines after the first failure,
     # and the number of failures in that range.
     fold: tuple[int, int, int] | None = None
+    not_run: int = 0  # the number of tests that were omitted because too many others hung
 
     @property
     def crashed(self) -> bool:
@@ -89,4 +90,5 @@ def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
         result.get("ran", 0),
         result.get("parts", {}),
         (fold["from"], fold["to"], fold["count"]) if fold else None,
+        result.get("notRun", 0),
     )

@@ -64,9 +64,9 @@ def survivors(exercise: Exercise) -> list[str]:
     return [text for text in verdict.lines if not text.startswith("✓")]
 
 
-def run_tests(build: Builder, names: dict[str, str], only: str) -> Verdict:
+def run_tests(build: Builder, names: dict[str, str], only: str, max_hung: int) -> Verdict:
     """The verdict on the tests of a program that somebody else builds, those whose names match."""
-    tests = {"runs": "tests", "wrong": [], "invariant": "", "only": only, "scenario": ""}
+    tests = {"runs": "tests", "wrong": [], "invariant": "", "only": only, "maxHung": max_hung}
     return send_request({"way": "code", "files": {}, "names": names, "exercise": tests}, build)
 
 

@@ -46,7 +46,10 @@ def print_results(
     passed = [name for result in results for name, ok in result.parts.items() if ok]
     if whole and len(passed) <= MAX_PASSED:
         _lines([f"✓ {name}" for name in passed])
-    terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran, 'test')} pass", "green")
+    not_run = sum(result.not_run for result in results)
+    terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran + not_run, 'test')} pass", "green")
+    if not_run:
+        terminal.line(f"{pluralize(not_run, 'test')} did not run, because others timed out.")
     _program_output(results)
     terminal.line()
     if failed and stubs:

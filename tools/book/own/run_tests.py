@@ -24,6 +24,7 @@ from weave.locks import exclusive
 
 BUILD_DIR = BUILD / "own"
 TEST = "_test.cpp"
+MAX_HUNG = 3  # tests per module; one endless loop could otherwise make every test time out
 # Suites that test a module from another module's folder, as patterns for "folder/Suite".
 TESTED_ELSEWHERE = {"csp": "explore/*", "node": "explore/*", "raft": "rafttest/Interaction"}
 
@@ -172,6 +173,7 @@ def run(
                 lambda _, module=module: mirror.build(module, progress),  # type: ignore[misc]
                 mirror.names(),
                 only or pattern(names),
+                MAX_HUNG,
             )
             mirror.failed |= dict.fromkeys(result.failed, mirror.build_dir / f"{module}_test")
             yield result

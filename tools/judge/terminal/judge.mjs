@@ -57,7 +57,7 @@ const saltedHash = (salt) =>
 const world = (exercise, names) => ({
   build: (name) => build(name, exercise.runs === "scenario" ? ["--quiet"] : []),
   names,
-  limits: PATIENT,
+  limits: { ...PATIENT, maxHung: exercise.maxHung },
   only: exercise.only,
   hide: saltedHash(exercise.salt),
   tell() {},

@@ -129,6 +129,27 @@ test("failures that exceed the limit on output do not count as printed by the an
   assert.deepEqual(printed(`${a}mine${gap}`, failures), ["mine", gap.trim()]);
 });
 
+/** A fake environment with `count` tests, each of which prints `said` and never finishes. */
+function hanging(count, said, limits = PATIENT) {
+  const list = `Mine.\n${Array.from({ length: count }, (_, at) => `  Hangs${at}\n`).join("")}`;
+  const run = ({ args }) =>
+    args[0] === "--gtest_list_tests" ? { code: 0, said: list } : { late: true, said };
+  return { ...world({}), limits, build: () => ({ said: "", program: { run, close() {} } }) };
+}
+
+test("the output of many tests that print endlessly is limited as a whole", async () => {
+  const said = `${"x".repeat(9_999_999)}\n`;
+  const result = await judge({ ...hunt, invariant: "" }, {}, hanging(60, said));
+  assert.equal(result.failed.length, 60);
+  assert.ok(result.printed[0].startsWith("x") && JSON.stringify(result).length < 5 * said.length);
+});
+
+test("with maxHung, the remaining tests are counted instead of run", async () => {
+  const limits = { ...PATIENT, maxHung: 3 };
+  const { passed, ran, notRun } = await judge(hunt, {}, hanging(10, "", limits));
+  assert.deepEqual([passed, ran, notRun], [false, 3, 7]);
+});
+
 test("what an answer prints after a failed expectation is shown", async () => {
   const failure = "test.cpp:3\nValue of: f()\n  Actual: false\nExpected: true\nwhy";
   const text = failure.replace("\n", ": Failure\n");

@@ -87,6 +87,12 @@ def test_program_output_is_shown_without_the_messages_of_stubs(own, capsys):
     assert output.count("    here\n") == 30 and "… 69 more lines" in output
 
 
+def test_tests_that_did_not_run_are_counted_in_the_report(own, capsys):
+    hung = Verdict(False, ["✗ A.A   did not finish"], failed=["A.A"], ran=3, not_run=7)
+    output = printed(own, capsys, hung)
+    assert "2 of 10 tests pass" in output and "7 tests did not run" in output
+
+
 def test_a_tree_without_tests_does_not_pass(own, tmp_path):
     empty = folder.Folder(tmp_path, own.stage)
     with pytest.raises(Refusal, match="has no test of SELECT"):
