@@ -6,11 +6,12 @@ with the committed list of verified facts, so a new or changed fact fails on eve
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.paths import ROOT
-from book.etcd_source import checkouts, declarations, source
+from book.etcd_source import checkouts, declarations, ranges, references, source
 from weave.errors import WeaveError
 from weave.etcd import facts, origins
 from weave.lint import literals
@@ -21,24 +22,27 @@ from weave.story import load
 def check(context: Context) -> Outcome:
     try:
         stated = stated_facts(ROOT)
+        linked = [one for one in references.in_book(ROOT) if one.link.first]
     except WeaveError as error:
         return broken(str(error))
     if checkouts.mode() == "off" and not context.named:
-        return verify(ROOT, stated, None, note=f"Compared with {facts.RECORD} only.")
+        return verify(ROOT, stated, None, linked, note=f"Compared with {facts.RECORD} only.")
     try:
         program = source.parser()
         etcd = source.Source(checkouts.pinned(), program)
     except checkouts.Unavailable as reason:
         if context.rewrite:
             return broken(f"cannot verify the pages against etcd's source: {reason}")
-        return verify(ROOT, stated, None, note=f"Compared with {facts.RECORD} only: {reason}.")
+        note = f"Compared with {facts.RECORD} only: {reason}."
+        return verify(ROOT, stated, None, linked, note=note)
     chapters = [rst.read(ROOT / chapter.page, ROOT) for chapter in load(ROOT).chapters]
     found = declarations.Declarations(etcd).find_origins(chapters)
     if context.rewrite:
         origins.record(ROOT, found)
-    if origins.recorded(ROOT) != found:
+    outcome = verify(ROOT, stated, etcd, linked, rewrite=context.rewrite)
+    if outcome.ok and origins.recorded(ROOT) != found:
         return broken(f"{origins.RECORD} is out of date; run {facts.REWRITE}")
-    return verify(ROOT, stated, etcd, rewrite=context.rewrite)
+    return outcome
 
 
 def stated_facts(root: Path) -> list[facts.Fact]:
@@ -52,17 +56,26 @@ def verify(
     root: Path,
     stated: list[facts.Fact],
     etcd: source.Source | None,
+    linked: Sequence[references.Reference] = (),
     rewrite: bool = False,
     note: str = "",
 ) -> Outcome:
-    """Verifies the facts against `etcd`, if it is given, and then against the record."""
+    """Verifies the facts and the ranges against `etcd`, if given, and against the record."""
     problems = {fact: etcd.problem(fact) if etcd else "" for fact in stated}
+    rows = ranges.recorded(root)
+    if etcd:
+        rows = ranges.compared(rows, {one.link for one in linked}, etcd.repositories)
     if rewrite:
-        facts.record(root, (str(fact) for fact, problem in problems.items() if not problem))
+        true = [fact for fact, problem in problems.items() if not problem]
+        facts.record(root, map(str, [*true, *rows]))
     recorded = facts.recorded(root)
     errors = [
         f"{fact.file}:{fact.line}: {problem or f'`{fact}` is not recorded; run {facts.REWRITE}'}"
         for fact, problem in problems.items()
-        if problem or str(fact) not in recorded
+        if problem or (recorded and str(fact) not in recorded)
     ]
-    return of_errors(len(problems), errors, "\n".join([*errors, note]).strip())
+    errors += ranges.errors(linked, ranges.recorded(root), rows)
+    if not recorded:
+        errors.append(f"{facts.RECORD} is not for the pinned commits; run {facts.REWRITE}")
+    total = len(problems) + len(linked) if recorded or etcd else len(errors)
+    return of_errors(total, errors, "\n".join([*errors, note]).strip())

@@ -79,10 +79,14 @@ def steps(page: rst.Page) -> Iterator[walk.Step]:
                 yield from leg.steps
 
 
+def record_lines(root: Path) -> list[str]:
+    path = root / RECORD
+    return path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+
+
 def recorded(root: Path) -> set[str]:
     """The verified facts; none if they were verified against other commits."""
-    path = root / RECORD
-    lines = path.read_text(encoding="utf-8").splitlines() if path.exists() else []
+    lines = record_lines(root)
     return set(lines[len(HEADER) :]) if lines[: len(HEADER)] == HEADER else set()
 
 
