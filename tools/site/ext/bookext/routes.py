@@ -36,7 +36,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         ONWARD,
         FORK,
         part_page(2),
-        *_in("chapters", "majorities elections replication what-is-committed ready"),
+        *_in("chapters", "log storage majorities elections replication what-is-committed ready"),
         part_page(3),
         *_in("chapters", "elections-that-do-no-harm reading-without-writing"),
         *_in("chapters", "snapshots-and-compaction changing-the-members"),
