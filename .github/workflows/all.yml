@@ -8,7 +8,7 @@ jobs:
   test:
     if: github.event_name != 'schedule' || vars.NIGHTLY == 'true'
     runs-on: ubuntu-latest
-    container: { image: "debian:12", options: --privileged } # for bubblewrap and setarch
+    container: { image: "debian:12", options: --privileged --init } # as in book.yml
     timeout-minutes: 120
     strategy:
       fail-fast: false
@@ -20,9 +20,11 @@ jobs:
       - run: git config --global --add safe.directory "$PWD"
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
         with: { go-version: "1.26", cache: false }
-      - uses: mamba-org/setup-micromamba@v2 # the check `kubernetes` downloads its programs with it
+      - uses: mamba-org/setup-micromamba@v3 # the check `kubernetes` downloads its programs with it
         with: { init-shell: none }
       - run: .ci/forbid-skips ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}
+      - if: always()
+        run: df -h .
       - if: always()
         uses: actions/upload-artifact@v7
         with:

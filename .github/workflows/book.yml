@@ -9,7 +9,8 @@ on:
 jobs:
   test:
     runs-on: ubuntu-latest
-    container: { image: "debian:12", options: --privileged } # for bubblewrap and setarch
+    # bubblewrap and setarch need the privileges, and init reaps killed programs.
+    container: { image: "debian:12", options: --privileged --init }
     timeout-minutes: 150
     env: { BOOK_REPOSITORY: "${{ github.server_url }}/${{ github.repository }}" }
     steps:
@@ -29,6 +30,8 @@ jobs:
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
       - run: .ci/forbid-skips .ci/run
+      - if: always()
+        run: df -h .
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
       - run: ./book test --only core --only etcd-names # core now runs etcd's own test scripts
       - run: echo "BOOK_URL=${CUSTOM:-https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}}" >> "$GITHUB_ENV"
@@ -47,7 +50,7 @@ jobs:
   long-checks:
     name: ${{ matrix.name }}
     runs-on: ubuntu-latest
-    container: { image: "debian:12", options: --privileged --init } # init reaps killed programs
+    container: { image: "debian:12", options: --privileged --init }
     timeout-minutes: 180
     strategy:
       fail-fast: false
@@ -69,6 +72,8 @@ jobs:
           key: ${{ matrix.name }}-${{ github.sha }}
           restore-keys: ${{ matrix.name }}-
       - run: .ci/forbid-skips ./book test ${{ matrix.checks }}
+      - if: always()
+        run: df -h .
       - if: failure()
         uses: actions/upload-artifact@v7
         with: { name: "logs-${{ matrix.name }}", path: build/test/*.log, overwrite: true }
@@ -77,7 +82,9 @@ jobs:
     if: github.ref == 'refs/heads/main'
     needs: [test, long-checks]
     runs-on: ubuntu-latest
-    concurrency: pages # no other run may publish between the two steps
+    concurrency:
+      group: pages # no other run may publish between the two steps
+      queue: max # otherwise an older run could cancel the newest while that one waits
     permissions: { contents: read, pages: write, id-token: write }
     environment: { name: github-pages, url: "${{ steps.publish.outputs.page_url }}" }
     steps:
