@@ -3,6 +3,7 @@
 
 import { box, cross, hatched, horizontal, legend, line, small } from "./figure_parts.js";
 import { title, vertical, WIDTHS, figureSvg } from "./figure_parts.js";
+import { _ } from "./language.js";
 import { FormatError, readRows } from "./rows_format.js";
 import { LEADING, block, drawBlock, hasSign, sideBySide, sign } from "./rows_labels.js";
 import { NOTE_LEADING, highlight, paragraph } from "./rows_notes.js";
@@ -44,6 +45,10 @@ function arrow([x1, y1], [x2, y2], look, size = 7) {
   const head = line([barb(0.45), tip, barb(-0.45)], LINES[look]);
   return [line([tail, tip], LINES[look]), look === "absent" ? cross(x2, y2, "f-ink") : head];
 }
+
+const isUnderlined = (row) => row.commit !== undefined && row.bars.length > 0;
+const underline = (left, right, y) =>
+  el("path", "", { d: `M${num(left)} ${y}H${num(right)}`, class: "commit" });
 
 /** One layout of a picture, which is drawn from top to bottom. `y` is the height so far. */
 class Sheet {
@@ -184,10 +189,9 @@ class Sheet {
       shapes.push(sign(this.x(at), middle, look));
     }
     this.y += height;
-    if (row.commit !== undefined && bars.length) {
+    if (isUnderlined(row)) {
       this.y += 4;
-      const d = `M${num(this.x(bars[0].from) + 1)} ${this.y}H${num(this.x(row.commit + 0.5) - 1)}`;
-      shapes.push(el("path", "", { d, class: "commit" }));
+      shapes.push(underline(this.x(bars[0].from) + 1, this.x(row.commit + 0.5) - 1, this.y));
     }
     this.drawNotes([...row.below, ...(isOwnBelow ? own : [])], false);
     this.edges.push({ top, middle, bottom: top + height });
@@ -259,8 +263,9 @@ class Sheet {
       this.layers.arrows.push(arrow(this.endOf(a, from, b), this.endOf(b, to, a), look));
     }
     const parts = Object.values(this.layers);
-    if (!keys.length) return { parts, height: this.y };
     const items = keys.map((key) => [(x, y) => shape(key, x - 8, y - 6, 16, 12), key.text ?? ""]);
+    if (rows.some(isUnderlined)) items.push([(x, y) => underline(x - 8, x + 8, y), _("committed")]);
+    if (!items.length) return { parts, height: this.y };
     const below = legend(this.y + 3, this.width - this.indent, items);
     const transform = `translate(${num(this.indent)})`;
     parts.push(el("g", below.parts.flat(Infinity).join(""), { transform }));

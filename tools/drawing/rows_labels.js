@@ -31,15 +31,23 @@ export function sign(x, y, look) {
   return look === "good" ? line(check, "f-ink") : "";
 }
 
+// Chinese has no spaces, so a line can end inside a word, which then counts as two words.
+const SEGMENTER = new Intl.Segmenter("zh", { granularity: "word" });
+const countWords = (lines) =>
+  [...SEGMENTER.segment(lines.join("\n"))].filter((part) => part.isWordLike).length;
+
 /** Wraps a mark's text to `room` pixels, or to its longest word if that is wider. */
 export function block({ text = "", look }, room, isSigned = hasSign(look)) {
   const indent = isSigned ? SIGN : 0;
   const longest = Math.max(5, ...text.split(/[^!-~]/).map((word) => word.length));
   let limit = Math.max(longest, Math.floor((room - indent) / LETTER));
   // The narrowest block with the same number of lines has no short last line.
-  const count = wrap(text, limit).length;
-  while (count > 1 && limit > longest && wrap(text, limit - 1).length === count) limit -= 1;
-  const lines = wrap(text, limit);
+  let lines = wrap(text, limit);
+  while (lines.length > 1 && limit > longest) {
+    const narrower = wrap(text, (limit -= 1));
+    if (narrower.length !== lines.length) break;
+    if (!/\p{sc=Han}/u.test(text) || countWords(narrower) <= countWords(lines)) lines = narrower;
+  }
   const width = indent + Math.max(0, ...lines.map(pixels));
   return { lines, look, indent, width, height: lines.length * LEADING };
 }

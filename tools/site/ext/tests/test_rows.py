@@ -45,6 +45,16 @@ def test_a_note_highlights_only_changed_values(draw):
     assert [rect.get("class") for rect in svg.findall("{*}rect")] == ["f-changed"]
 
 
+def test_the_legend_explains_an_underline(draw):
+    assert "committed" in draw(CELLS + "cells = [1, 1]\ncommit = 1").itertext()
+    assert "committed" not in draw(CELLS + "cells = [1, 1]").itertext()
+
+
+def test_a_chinese_label_breaks_between_words(draw):
+    svg = draw(CELLS + 'cells = [1]\nlabel = "已经提交条目"')
+    assert {"已经提交", "条目"} <= set(svg.itertext())
+
+
 def test_time_is_drawn_to_scale(draw):
     svg = draw(LANES + "events = [{at = 10}, {at = 11}, {at = 14}]")
     a, b, c = (float(dot.get("cx")) for dot in svg.findall("{*}circle"))
