@@ -1,8 +1,11 @@
 // Marks the changes between diagrams, and prints each record as one line of JSON.
 #include "story.hpp"
 
+#include <gtest/gtest.h>
+
 #include <algorithm>
-#include <iostream>
+#include <cstdio>
+#include <cstdlib>
 #include <nlohmann/json.hpp>
 #include <stdexcept>
 #include <utility>
@@ -40,6 +43,31 @@ static void to_json(Json& out, const Row& r) {
          {"above", r.above}, {"below", r.below}, {"note", r.note}};
 }
 
+static void to_json(Json& out, const Lane& l) {
+  out = {{"title", l.title},   {"label", l.label}, {"bars", l.bars},
+         {"events", l.events}, {"above", l.above}, {"below", l.below}};
+}
+
+void sayLine(const std::string& line) {
+  std::puts(line.c_str());
+}
+
+static void record(const char* kind, const Json& json) {
+  say(kind, " ", json.dump(-1, ' ', false, Json::error_handler_t::replace));
+}
+
+static void recordPicture(const std::string& name, Json picture, const Extras& extras) {
+  picture.update(
+      {{"guides", extras.guides}, {"arrows", extras.arrows}, {"legend", extras.legend}});
+  record("PICTURE", Json::array({name, picture}));
+}
+
+// The recorder inserts a call of this function in each function that has an attempt.
+bool isAttempt(const char* name) {
+  const char* chosen = std::getenv("STORY_ATTEMPT");
+  return chosen != nullptr && std::string_view(chosen) == name;
+}
+
 static std::map<std::string, std::vector<std::string>> executions;
 
 // The recorder inserts a call of this function at each Line.
@@ -54,7 +82,7 @@ std::string values(const Line& line, const std::string& label, std::size_t earli
         text("the line ", line.name, " ran only ", all.size(), " times"));
   }
   const std::string& shown = all[all.size() - 1 - earlier];
-  std::cout << "VALUES " << Json{line.name, line.text, label, shown} << '\n';
+  record("VALUES", Json{line.name, line.text, label, shown});
   return shown;
 }
 
@@ -106,14 +134,38 @@ void Story::draw(const std::string& name, std::vector<Row> rows, const Extras& e
     Row& previous = previous_.try_emplace(row.label, row).first->second;
     markChanges(row, std::exchange(previous, row));
   }
-  const Json picture = {{"kind", "cells"},
-                        {"axis", axis_},
-                        {"indexes", {first_, last_}},
-                        {"row", rows},
-                        {"guides", extras.guides},
-                        {"arrows", extras.arrows},
-                        {"legend", extras.legend}};
-  std::cout << "PICTURE " << Json::array({name, picture}) << '\n';
+  recordPicture(
+      name,
+      {{"kind", "cells"}, {"axis", axis_}, {"indexes", {first_, last_}}, {"row", rows}},
+      extras);
 }
 
+void drawLanes(const std::string& name, const std::vector<Lane>& lanes,
+               const Extras& extras, const std::string& axis,
+               const std::vector<double>& ticks) {
+  recordPicture(name,
+                {{"kind", "lanes"}, {"axis", axis}, {"ticks", ticks}, {"row", lanes}},
+                extras);
+}
+
+// Replaces GoogleTest's printer, so that all other output is the example's.
+struct FailureRecorder : testing::EmptyTestEventListener {
+  void OnTestPartResult(const testing::TestPartResult& result) override {
+    if (!result.failed()) return;
+    const char* file = result.file_name();
+    const std::string place = file ? text(file, ":", result.line_number(), ": ") : "";
+    record("FAILURE", place + result.message());
+  }
+};
+
 }  // namespace story
+
+int main(int argc, char** argv) {
+  std::setvbuf(stdout, nullptr, _IOLBF, 0);  // an attempt may abort
+  testing::InitGoogleTest(&argc, argv);
+  auto& listeners = testing::UnitTest::GetInstance()->listeners();
+  delete listeners.Release(listeners.default_result_printer());
+  listeners.Append(new story::FailureRecorder);
+  // An attempt may leave threads blocked, so no static object may be destroyed.
+  std::_Exit(RUN_ALL_TESTS());
+}

@@ -1,4 +1,4 @@
-// What a story records for its chapter: diagrams, and the values at lines of a listing.
+// What a story records for its chapter: output, diagrams, and the values in listings.
 // docs/contributing/stories.rst explains how to write a story, and pictures.rst explains
 // the fields of a diagram. Tested by tools/book/tests/scenes/test_stories.py.
 #pragma once
@@ -70,8 +70,26 @@ struct Line {
 };
 
 /// Records what `line` showed when it last ran, or `earlier` runs before that. Returns
-/// the recorded text.
+/// the recorded text. A test of `Example` must not call it, because an attempt or a
+/// reader's code lacks the line.
 std::string values(const Line& line, const std::string& label, std::size_t earlier = 0);
+
+/// Prints one line of the example's output. Any thread may call it.
+void sayLine(const std::string& line);
+void say(const auto&... parts) {
+  sayLine(text(parts...));
+}
+
+/// The intervals and instants of one thread or node.
+struct Lane {
+  std::string title, label;
+  std::vector<Mark> bars, events, above, below;
+};
+
+/// Records a diagram of lanes on a common time axis.
+void drawLanes(const std::string& name, const std::vector<Lane>& lanes,
+               const Extras& extras = {}, const std::string& axis = "time",
+               const std::vector<double>& ticks = {});
 
 /// Draws diagrams that share the indexes `first` to `last`, at most twelve.
 class Story {

@@ -84,7 +84,7 @@ def crowded_slides(deck: str) -> Iterator[str]:
 def problems(chapter: str, deck: str) -> Iterator[str]:
     """Compares a chapter's page with its deck, both as HTML."""
     trees = _parsed(chapter), _parsed(deck)
-    for rule in (_outline, _scenes, _bugs, _go, _order):
+    for rule in (_outline, _scenes, _bugs, _attempts, _go, _order):
         yield from rule(*trees)
 
 
@@ -92,8 +92,8 @@ def _outline(page: Any, deck: Any) -> Iterator[str]:
     kinds = _kinds(deck)
     if [_text(slide, "h2")[-1:] for slide in _of_kind(deck, "question")] != ["?"]:
         yield "needs one question: end The problem's account with a question in italics"
-    elif kinds[kinds.index("question") + 1 :][:1] != ["idea"]:
-        yield "the key idea must follow the question: write it, and add a picture, right after it"
+    elif kinds[kinds.index("question") :].count("idea") != 1:
+        yield "the key idea must follow the question: add its picture there, or use :idea: later"
     elif not _text(idea := _of_kind(deck, "idea")[0], "div/p") or not (
         idea.xpath(".//svg") or "scene" in kinds[kinds.index("idea") :][:4]
     ):
@@ -141,6 +141,15 @@ def _bugs(page: Any, deck: Any) -> Iterator[str]:
             yield f"“{_text(slide, 'h2')}” does not show the function around the line, or a caption"
         if not slide.xpath(".//del"):
             yield f"“{_text(slide, 'h2')}” omits the line that the bug changes"
+
+
+def _attempts(page: Any, deck: Any) -> Iterator[str]:
+    slides, kinds = deck.xpath("//div/section"), _kinds(deck)
+    for name in page.xpath("//figure[contains(@class, 'x-attempt')]/@id"):
+        shown = [at for at, slide in enumerate(slides) if slide.xpath(f"div/*[@id='{name}']")]
+        harms = [at for at, slide in enumerate(slides) if slide.find_class(name)]
+        if harms and not (shown and {"ask", "check"} & set(kinds[shown[0] : harms[0]])):
+            yield f"must show {name} and ask a question before it shows that attempt's outcome"
 
 
 def _go(page: Any, deck: Any) -> Iterator[str]:

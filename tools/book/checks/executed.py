@@ -17,10 +17,10 @@ from book.checks import listing_runs
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
-from book.exercises import holes
 from book.listings import offer
 from book.wasm import compiler
 from book.wasm.listings import pack
+from weave.cpp import holes
 from weave.files import write_if_changed
 from weave.pages import coverage, excerpts, stage_tests
 from weave.story import Chapter

@@ -18,7 +18,7 @@ IN_CI = ("front-door", "what-is-committed")  # one chapter with threads, and one
 
 def check(context: Context) -> Outcome:
     """In each chapter the unedited tests pass, and each deliberate bug fails its named test with
-    an explaining sentence. No test may run into the time limit."""
+    an explaining sentence. An attempt fails its test too. No test may run into the time limit."""
     if why := listing_runs.absent():
         return Outcome(skipped=why)
     history = History()
@@ -45,7 +45,7 @@ def runs_of(history: History, chapter: Chapter) -> list[dict[str, Any]]:
     return [
         common,
         *(common | options for options in data["commands"].values()),
-        *(common | {"bug": bug} for bug in data["bugs"]),
+        *(common | {"bug": bug} for bug in data["bugs"] + data["attempts"]),
     ]
 
 
@@ -56,7 +56,7 @@ def problem_of(run: dict[str, Any], result: dict[str, Any]) -> str:
         return "" if result["passed"] else "the unedited code does not pass"
     test = run["bug"]["test"]
     if not result["isCaught"]:
-        return f"the deliberate bug does not fail {test}"
-    if not result["leading"]["sentence"]:
+        return f"{run['bug'].get('attempt', 'the deliberate bug')} does not fail {test}"
+    if "attempt" not in run["bug"] and not result["leading"]["sentence"]:
         return f"{test} does not say what the deliberate bug broke; add a sentence with <<"
     return ""

@@ -261,6 +261,32 @@ def scene(
 
 
 @command()
+def example(
+    chapter: str = typer.Argument(
+        ..., metavar="CHAPTER", show_default=False, help="Name or number, such as log or 8."
+    ),
+    run: Optional[str] = typer.Argument(
+        None, metavar="[RUN]", show_default=False, help="One run of the example. Default: all."
+    ),
+    attempt: Optional[str] = typer.Option(
+        None, metavar="NAME", show_default=False, help="Use one of the chapter's attempts."
+    ),
+    tree: Optional[Path] = typer.Option(
+        None,
+        metavar="DIR",
+        show_default=False,
+        help="Use your tree of the chapter's stage, and exit with 1 if a run goes wrong.",
+    ),
+) -> None:
+    """Run a chapter's example with the book's code, with a first attempt, or with your code."""
+    from book.scenes.example import play
+    from book.setup import install
+
+    install.ensure("stages")
+    raise typer.Exit(0 if play(chapter, run, attempt, tree) else 1)
+
+
+@command()
 def scenario(
     file: Path = typer.Argument(
         ...,

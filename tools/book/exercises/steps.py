@@ -15,8 +15,9 @@ from typing import Any
 from book.common import process
 from book.common.paths import EXERCISES
 from book.common.refusal import Refusal
-from book.exercises import holes, model
+from book.exercises import model
 from book.exercises.model import Exercise
+from weave.cpp import holes
 
 STEPS_DIR = EXERCISES / model.EVENING
 SOURCE = "raft.cpp"

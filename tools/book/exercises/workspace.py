@@ -9,9 +9,9 @@ from book.common import saved, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import migration, steps
-from book.exercises.holes import cut
 from book.exercises.model import CONVERSATION, SCENARIO, Exercise
 from weave import story
+from weave.cpp.holes import cut
 from weave.cpp.symbols import SymbolIndex
 from weave.errors import WeaveError
 from weave.pages import rst

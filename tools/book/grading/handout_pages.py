@@ -12,7 +12,7 @@ from book.exercises.model import Exercise
 from book.grading import handout
 from book.grading.course import Course
 from book.teaching import milestones
-from weave.pages import breaks, coverage, excerpts, rst, withheld
+from weave.pages import attempts, breaks, coverage, excerpts, rst, withheld
 from weave.pages.withheld import Task
 from weave.trees.diff import ADDED, REMOVED
 from weave.trees.history import History
@@ -74,6 +74,8 @@ def shown_code(history: History, slug: str, hidden: Sequence[Task]) -> str:
         for one in breaks_of(history, slug)
         if not withheld.task_at(hidden, history, one.stage, one.file, one.line)
     ]
+    tried = attempts.of_chapter(history, slug)
+    shown += ["".join(one.lines) for one in tried if not one.withheld_by(list(hidden), history)]
     return "\n".join(map(handout.plain, shown))
 
 

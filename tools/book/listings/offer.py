@@ -21,7 +21,7 @@ from pathlib import Path
 from typing import Any
 
 from weave.cpp.symbols import Symbol
-from weave.pages import coverage, rst, stage_tests
+from weave.pages import attempts, coverage, rst, stage_tests
 from weave.story import Chapter, Stage
 from weave.trees.history import History
 
@@ -93,6 +93,7 @@ def data(history: History, chapter: Chapter) -> dict[str, Any]:
             for file in editable(chapter.slug)
         },
         "bugs": _bugs(history, chapter),
+        "attempts": _attempts(history, chapter),
         "commands": _commands(history, chapter, [d for d in on_page if d.name == "run"]),
     }
 
@@ -120,6 +121,23 @@ def _bugs(history: History, chapter: Chapter) -> list[object]:
                 }
             )
     return found
+
+
+def _attempts(history: History, chapter: Chapter) -> list[object]:
+    """Returns the attempts that a test catches, in the form of deliberate bugs."""
+    return [
+        {
+            "attempt": one.name,
+            "file": one.symbol.file,
+            "line": one.symbol.first_line,
+            "before": [""] * len(one.real),  # only their number is needed
+            "after": one.lines,
+            "test": one.dies,
+            "variant": f"attempt:{one.name}",
+        }
+        for one in attempts.of_chapter(history, chapter.slug)
+        if one.dies and one.symbol.file in editable(chapter.slug)
+    ]
 
 
 def _commands(history: History, chapter: Chapter, runs: Sequence[rst.Directive]) -> dict[str, Any]:

@@ -34,7 +34,8 @@ def _numbered(line: Element, coloured: Container[str], is_all_new: bool) -> Elem
         kind = "x-ctx"
     number = line.get("data-n") or line.get("data-o") or ""
     label = line.get("data-label")  # in a deliberate bug
-    margin = f"{label:>7} " if label else f"{number:>4} {MARKS[kind]} "
+    sign = ">" if kind == "x-ctx" and "x-marked" in line.classes else MARKS[kind]
+    margin = f"{label:>7} " if label else f"{number:>4} {sign} "
     gutter = tree.make("span", "gutter", margin.replace(" ", "\xa0"))
     note = line.get("data-note")
     return _line(f"line {kind}", [("", note)] if note else _rows(_runs(line, coloured))[0], gutter)

@@ -93,7 +93,7 @@ def our_names(root: Path, story: Story) -> set[str]:
                 found |= set(WORD.findall(path.name)) | {path.stem.removesuffix("_main")}
                 if path.suffix in (".cpp", ".hpp"):
                     found |= _in_code(path.read_text(encoding="utf-8"))
-                elif path.name == "exercise.toml":
+                elif path.name == "exercise.toml" or path.match("stories/*.toml"):
                     found |= set(WORD.findall(path.read_text(encoding="utf-8")))
     return found
 

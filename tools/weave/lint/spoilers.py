@@ -1,7 +1,8 @@
 """Checks that a page does not reveal the answer to one of its chapter's exercises.
 
 The reader must find the mutants of a Kill exercise and the bug of a Hunt exercise. A `break-it`
-shows an injected bug and the test that catches it, so it must not change the same line.
+shows an injected bug and the test that catches it, so it must not change the same line. Nor may
+an attempt lack that line, unless its key `overlaps` says why that is acceptable.
 """
 
 from __future__ import annotations
@@ -11,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 
 from weave.errors import WeaveError
-from weave.pages import coverage, exercise_files, rst
+from weave.pages import attempts, coverage, exercise_files, rst
 from weave.story import Chapter
 from weave.trees.history import History
 
@@ -28,13 +29,16 @@ def check(history: History) -> Iterator[WeaveError]:
         chapters = (*history.story.siblings(chapter), chapter)
         shown = {line: origin for c in chapters for line, origin in injected.get(c, {}).items()}
         for file in exercise_files.in_folder(history.story, chapter.slug):
+            origins = dict(shown)
+            for one in chapters:
+                origins |= _attempted(one, file.parent.name, history)
             for description, lines in _hidden(file, chapter, history):
-                for line in sorted(lines & shown.keys())[:1]:
+                for line in sorted(lines & origins.keys())[:1]:
                     yield WeaveError(
                         file.relative_to(history.root).as_posix(),
                         None,
                         f"{description} changes {line[1]}:{line[2]} ({line[0]}), "
-                        f"as {shown[line]} does",
+                        f"as {origins[line]} does",
                         "break another line on the page, or inject a different bug in the exercise",
                     )
 
@@ -50,6 +54,17 @@ def _shown(path: Path, chapter: Chapter, history: History) -> dict[Line, str]:
                 location = f"{directive.file}:{directive.line}"
                 found[bug.stage.name, bug.file, number] = location
     return found
+
+
+def _attempted(chapter: Chapter, exercise: str, history: History) -> dict[Line, str]:
+    """Maps each line of the book's code that an attempt lacks to a description of the attempt."""
+    return {
+        (attempt.stage.name, attempt.symbol.file, number): f"the attempt {attempt.name}"
+        for attempt in attempts.of_chapter(history, chapter.slug)
+        if not attempt.overlaps.get(exercise)
+        for number, line in enumerate(attempt.real, attempt.symbol.first_line)
+        if line.partition("//")[0].strip() not in "\n".join(attempt.lines)
+    }
 
 
 def _hidden(file: Path, chapter: Chapter, history: History) -> Iterator[tuple[str, set[Line]]]:

@@ -43,6 +43,7 @@ class Excerpt:
     logs: list[list[Row]] = field(default_factory=list)  # the log calls behind a marker
     values: dict[Row, list[tuple[str, str]]] = field(default_factory=dict)  # (label, text)
     cuts: list[Row] = field(default_factory=list)  # the rows that prose follows
+    marked: frozenset[Row] = frozenset()  # the highlighted rows
     recalled_from: int | None = None  # a chapter's number
 
     def displayed(self) -> set[tuple[str, int]]:
@@ -151,6 +152,16 @@ def row_with(rows: list[Row], text: str) -> Row:
         problem = f"“{text}” must match one line of the excerpt, not {len(found)}"
         raise WeaveError("", None, problem, "quote a piece of code that only this line has")
     return found[0]
+
+
+def rows_between(rows: list[Row], choice: str) -> list[Row]:
+    """Returns the row with `TEXT`, or the rows from there to the next match in `TEXT ... TEXT`."""
+    first, _, last = choice.strip().partition(" ... ")
+    rest = rows[rows.index(row_with(rows, first)) :]
+    ends = [at for at, row in enumerate(rest) if not last or at and last in row.text]
+    if not ends:
+        raise WeaveError("", None, f"no line after “{first}” has “{last}”", "correct the range")
+    return rest[: ends[0] + 1]
 
 
 def end_of_piece(rows: list[Row], row: Row) -> Row:

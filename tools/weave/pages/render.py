@@ -34,6 +34,7 @@ VIEWS = (
 )
 NEAR = 3  # context lines that the diff view keeps beside a change
 PROSE = "<!--prose-->"  # stands in for the prose that follows each of an excerpt's `cuts`
+MARKED = " x-marked"  # the class of a highlighted line
 TAGS = {ADDED: ("ins", "x-add"), REMOVED: ("del", "x-del"), KEPT: ("span", "x-ctx")}
 
 
@@ -119,6 +120,7 @@ def code(excerpt: Excerpt, history: History) -> str:
             row.kind == KEPT and n not in near and row not in excerpt.values and not excerpt.cuts
         )
         classes = logs.get(row, "") + (" x-far" if is_far else "")
+        classes += MARKED * (row in excerpt.marked)
         if html[-1:] == [PROSE] and not row.text.strip():
             classes += " x-blank"  # only Copy needs it
         html.append(_line(row, old, new, classes, row in excerpt.comments))

@@ -33,6 +33,15 @@ def picture(root: Path, slug: str, name: str) -> dict[str, Any]:
     return _record(root, slug, "pictures", name)
 
 
+def record_name(name: str, attempt: str) -> str:
+    return f"{name}.{attempt}" if attempt else name
+
+
+def output(root: Path, slug: str, run: str, attempt: str) -> list[str]:
+    """Returns what a run of the example prints, with an attempt or with the real code."""
+    return list(_record(root, slug, "outputs", record_name(run, attempt))["lines"])
+
+
 def _record(root: Path, slug: str, kind: str, name: str) -> dict[str, Any]:
     file, remedy = f"{FOLDER}/{slug}.json", REWRITE.format(slug=slug)
     try:

@@ -7,7 +7,7 @@ import re
 from dataclasses import dataclass
 
 from weave.errors import WeaveError
-from weave.pages import coverage, excerpts, rst
+from weave.pages import attempts, coverage, excerpts, rst
 from weave.pages.words import _
 from weave.story import Chapter
 from weave.trees.diff import ADDED, ELIDED
@@ -20,7 +20,7 @@ MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
 FOLDS = ("fold", "background")
 AROUND_PROSE = (*excerpts.VERBS, "after")  # only their content is prose
-NOT_PROSE = ("run", "for-teachers", "on-slide", *FOLDS)
+NOT_PROSE = ("run", "attempt", "example", "for-teachers", "on-slide", *FOLDS)
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
@@ -95,6 +95,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
             unfolded += len(rows)
         if excerpt.verb != "recall":
             typed += sum(row.kind == ADDED for row in rows)
+    unfolded += sum(len(one.lines) for one in attempts.of_chapter(history, chapter.slug))
     words = len(WORD.findall("\n".join(lines)))
     commands = sum(directive.name == "run" for directive in directives)
     return Effort(words, unfolded, typed, commands, frozenset(files))

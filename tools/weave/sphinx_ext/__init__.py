@@ -2,6 +2,7 @@
 
 newborn grow recall retire   excerpts of the code, by symbol
 after                        prose between the lines of an excerpt
+attempt example              a wrong function, and the recorded output of a run
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
 invariant, :inv:             a named invariant, and links to it
@@ -20,6 +21,7 @@ from sphinx.errors import SphinxError
 
 from weave.errors import WeaveError, WeaveErrors
 from weave.sphinx_ext import (
+    attempt,
     base,
     etcd_listing,
     etcd_walk,
@@ -59,6 +61,7 @@ def setup(app: Any) -> dict[str, Any]:
     app.add_config_value("weave_withheld", None, "env")  # a handout's tasks, possibly []
     app.add_config_value("weave_source_pages", True, "html")  # or another build writes them
     excerpt.setup(app)
+    attempt.setup(app)
     app.add_directive("etcd-walk", etcd_walk.WalkDirective)
     app.add_directive("supporting", supporting.SupportingDirective)
     etcd_listing.setup(app)

@@ -51,6 +51,7 @@ class ExcerptDirective(base.WeaveDirective):
         "without": directives.unchanged,
         "caption": directives.unchanged,
         "logs": directives.flag,
+        "mark": directives.unchanged_required,
         "values": directives.unchanged_required,
     }
 
@@ -69,6 +70,11 @@ class ExcerptDirective(base.WeaveDirective):
         base.note_files(self.env, excerpt.file)
         prose = self.prose(excerpt.rows)
         excerpt.values = self.values(excerpt.rows)
+        excerpt.marked = frozenset(
+            row
+            for choice in self.options.get("mark", "").splitlines()
+            for row in excerpts.rows_between(excerpt.rows, choice)
+        )
         if "logs" not in self.options:
             needed = {*prose, *excerpt.values}
             excerpt.logs = log_calls.select(excerpt.rows, self.quotations(), needed)

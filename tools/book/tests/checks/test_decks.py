@@ -98,3 +98,19 @@ def test_a_go_slide_follows_its_step_and_states_a_point(title, lead, before, fau
     following = f'<section class="{before}"'
     found = decks.problems(chapter, DECK.replace(following, slide + following))
     assert [fault in one for one in found] == [True] * bool(fault)
+
+
+@pytest.mark.parametrize("order", ["aqh", "ahq", "qah", "qh"])
+def test_a_deck_asks_between_an_attempt_and_its_harm(order):
+    attempt, question = (
+        '<figure class="x-attempt" id="attempt-a"></figure>',
+        '<section class="s-check"></section>',
+    )
+    slides = {
+        "a": f'<section class="s-x"><div>{attempt}</div></section>',
+        "q": question,
+        "h": '<section class="s-x"><div class="b-harm attempt-a"></div></section>',
+    }
+    deck = DECK.replace(question, "".join(map(slides.get, order)))
+    found = list(decks.problems(CHAPTER.replace("<article>", f"<article>{attempt}"), deck))
+    assert len(found) == (order != "aqh")

@@ -2,7 +2,7 @@
 
 import pytest
 
-from book.exercises.holes import body, cut
+from weave.cpp.holes import body, cut
 
 FILE = """namespace a {
 

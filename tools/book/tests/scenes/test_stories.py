@@ -1,11 +1,13 @@
 """A story's recording follows the code that it runs, and a false story is not recorded."""
 
 import json
+from types import SimpleNamespace
 
 import pytest
 
 from book.common.refusal import Refusal
-from book.scenes import stories
+from book.scenes import stories, story_program
+from weave.pages.attempts import Attempt
 from weave.trees.history import History
 
 FILE = "code/base/twice.cpp"
@@ -29,6 +31,11 @@ TEST(Small, Story) {
   values(kIn, "earlier", 1);
   EXPECT_EQ(values(kOut, "last"), "4") << "the claim of the text";
 }
+TEST(Example, OfThree) {
+  say("result ", twice(3));
+  drawLanes("race", {{.label = text(twice(3))}});
+  EXPECT_EQ(twice(3), 6);
+}
 """
 
 
@@ -38,7 +45,9 @@ def record(tmp_path):
     source.write_text(STORY)
     history = History()
     tree = {"code/base/text.hpp": history.text(history.story.last, "code/base/text.hpp")}
-    return lambda code: json.loads(stories.record(source, tree | {FILE: code}, tmp_path / "b"))
+    return lambda code, *attempts: json.loads(
+        stories.record(source, tree | {FILE: code}, tmp_path / "b", attempts)
+    )
 
 
 def test_changes_and_values_are_recorded_until_the_code_contradicts_the_story(record):
@@ -52,13 +61,44 @@ def test_changes_and_values_are_recorded_until_the_code_contradicts_the_story(re
         record(CODE.replace("2", "3"))
 
 
+def attempt(name, body, **keys):
+    symbol = SimpleNamespace(file=FILE, first_line=1, last_line=4)
+    return Attempt(name, None, symbol, CODE.splitlines(), None, body, **{"harms": {}} | keys)
+
+
+def test_each_attempt_is_played_and_must_do_the_harm_that_it_claims(record):
+    def play(square, add):
+        return record(
+            CODE,
+            attempt("square", "return n * n;", **square),
+            attempt("add", "return n + 3;", **add),
+        )
+
+    harms, passes = {"harms": {"of-three": "result 9"}}, {"passes": ["of-three"]}
+    recording = play(harms, passes)
+    assert {name: one["lines"] for name, one in recording["outputs"].items()} == {
+        "of-three": ["result 6"],
+        "of-three.square": ["result 9"],
+        "of-three.add": ["result 6"],
+    }
+    assert recording["pictures"]["race.square"]["row"] == [{"label": "9"}]
+    for square, add, problem in [
+        (passes, passes, "with square fails"),
+        (harms, harms, "with add meets all its expectations"),
+        ({"harms": {"of-three": "result 8"}}, passes, "does not print"),
+        ({"harms": {"of-three": "result"}}, passes, "the real code also prints"),
+    ]:
+        with pytest.raises(Refusal, match=problem):
+            play(square, add)
+
+
 def test_a_story_compiles_the_modules_that_it_reaches_without_their_tests():
     needed = {"code/a/a.hpp": "", "code/a/x.cpp": '#include "b/b.hpp"', "code/b/b.cpp": ""}
     others = {"code/a/a_test.cpp": '#include "c/c.hpp"', "code/c/c.cpp": ""}
-    assert stories.needed_files(needed | others, '#include "a/a.hpp"') == needed
+    assert story_program.needed_files(needed | others, '#include "a/a.hpp"') == needed
 
 
 @pytest.mark.parametrize("count", [0, 2])
 def test_a_line_must_occur_once(count):
     with pytest.raises(Refusal, match=f"{count} lines of {FILE}"):
-        stories.instrumented({FILE: CODE * count}, STORY)
+        story_program.instrumented({FILE: CODE * count}, STORY)

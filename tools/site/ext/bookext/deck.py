@@ -35,6 +35,7 @@ MAX_ANSWER_CHARACTERS = 310
 LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a summary
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
 EXCERPT = re.compile('<figure class="excerpt')  # a folded excerpt starts with its fold
+ATTEMPT = '<figure class="excerpt x-attempt'
 LABELLED = re.compile(r"\*\*[^*]+\.\*\*")  # a paragraph that opens with a heading in bold
 INTRODUCTION = re.compile(r"(?:(?![.?!][*”)]*\s).)*:", re.DOTALL)  # one sentence, up to a colon
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
@@ -95,7 +96,8 @@ def _section_slides(section, used):
     question = None
     if "the-problem" in section["ids"] + section.parent["ids"] and _question(section)[0]:
         question = parts[_question(section)[0]]
-        idea, used = _idea(section)
+        cues = (one.get("cue") for one in (section.document or section).findall(nodes.Element))
+        idea, used = ([], used) if any(cue and cue.get("idea") for cue in cues) else _idea(section)
     elif limits := _limits(section):
         found.append(Slide("limits", _title(section), limits, _prose(section)))
     for part in parts:
@@ -150,6 +152,8 @@ def cued(part: nodes.Element, found: list[Slide]) -> list[Slide]:
         logger.warning("on-slide: the next block has no slide to caption", location=cue)
         return found
     slide, lead = found[0], as_lead(list(sentences(cue[1])))
+    if cue.get("idea"):
+        return [replace(slide, kind="idea", title=[nodes.Text(_("The key idea"))], lead=lead)]
     if slide.kind == "check":
         return [replace(slide, title=[*lead, nodes.Text(" "), *slide.title])]
     lead += [nodes.Text(" "), *slide.lead] if slide.kind == "ask" else []
@@ -193,12 +197,16 @@ def _cut(excerpt: str, block: nodes.Element) -> list[nodes.Node]:
 
 
 def _check(question: nodes.Element, section: nodes.section) -> Slide:
-    """Returns a question's slide. A question directly after a picture needs that picture."""
+    """Returns a question's slide. A question directly after a picture needs that picture. After
+    an attempt that has no slide of its own, it needs the attempt."""
     asked, answer = as_lead(list(sentences(question[0]))), question.children[1:]
     before = section[section.index(question) - 1]
     if _is(before, "figure", "picture"):
         title = [nodes.Text(_("A question about this picture"))]
         return Slide("ask", title, [drawing(before)], answer, asked)
+    blocks = [one for one in section[: section.index(question)] if not isinstance(one, TEXT)]
+    if blocks and "cue" not in blocks[-1] and blocks[-1].astext().startswith(ATTEMPT):
+        return Slide("ask", _title(section), _cut(blocks[-1].astext(), question), answer, asked)
     return Slide("check", asked, [], answer)
 
 

@@ -29,7 +29,9 @@ class on_slide(nodes.General, nodes.Element):
 class OnSlide(Boxed):
     """The argument is the slide's title, by default the title of the section."""
 
-    option_spec: ClassVar = dict.fromkeys(OPTIONS, directives.unchanged_required)
+    option_spec: ClassVar = dict.fromkeys(OPTIONS, directives.unchanged_required) | {
+        "idea": directives.flag
+    }
 
     def run(self) -> list[nodes.Node]:
         body = self.body()
@@ -40,6 +42,7 @@ class OnSlide(Boxed):
             raise self.error("an on-slide with options needs a paragraph as its content")
         options = {name: self.options.get(name, "").splitlines() for name in OPTIONS}
         node = on_slide("", make("span", *self.title()), *body, classes=["on-slide"], **options)
+        node["idea"] = "idea" in self.options
         self.set_source_info(node)
         return [node]
 

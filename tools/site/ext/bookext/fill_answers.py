@@ -16,6 +16,7 @@ from book.grading import handout_pages
 from book.grading.handout import plain
 from weave.cpp.symbols import Symbol
 from weave.pages import withheld
+from weave.pages.attempts import Attempt
 from weave.story import Stage
 from weave.trees.history import History
 
@@ -98,6 +99,18 @@ def mark_listing(figure: str, answers: Sequence[Answer], history: History) -> st
 
     by_rows = ROW.sub(mark, figure)
     return marked(figure, owners[0]) if len(set(owners)) == 1 else by_rows
+
+
+def mark_attempts(html: str, answer: Answer, attempts: Sequence[Attempt]) -> str:
+    """Marks the later attempts at an answer. The first stays open, because it poses the problem."""
+    for attempt in (one for one in attempts if one.withheld_by([answer.task], answer.history)):
+        if attempt.previous or len(answer.symbols) == 1:
+            ident, key = (
+                f'id="attempt-{attempt.name}"',
+                "answers" if attempt.previous else "replaces",
+            )
+            html = html.replace(ident, f'{ident} data-{key}="{answer.exercise.id}"')
+    return html
 
 
 def mark_quotations(html: str, answer: Answer) -> str:

@@ -19,7 +19,7 @@ from sphinx.application import Sphinx
 from book.common.paths import in_repository
 from book.cpp.headers import SWITCHES
 from book.listings import offer
-from bookext import pane, runs
+from bookext import entry_pages, pane, runs
 from weave.errors import WeaveError
 from weave.pages import coverage, rst
 from weave.pages.breaks import Break
@@ -64,7 +64,7 @@ def commands(history: History, bug: Break, folder: str) -> list[str]:
 def collect(app: Sphinx, doctree: nodes.document) -> None:
     """Stores what `add_to_page` needs, while the chapter's symbols are still in memory."""
     chapter, history = base.chapter_of(app.env.docname), base.history()
-    if chapter is None:
+    if chapter is None or entry_pages.active() and app.env.docname not in entry_pages.COMPLETE:
         return
     directives = rst.read(history.root / chapter.page, history.root).directives
     try:
@@ -100,6 +100,8 @@ def with_reminders(body: str) -> str:
     def remind(block: re.Match[str]) -> str:
         nonlocal has_left, is_away
         text = re.sub(r"<[^>]*>", "", block[0])
+        if text.startswith("$ ./book example "):  # a page's first example says where to run it
+            return block[0]
         needs_root, leaves = text.startswith("$ ./book "), "$ cd practice/" in text
         reminder = _reminder() if needs_root and is_away and not block["note"] else ""
         has_left |= leaves

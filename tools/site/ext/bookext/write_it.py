@@ -18,10 +18,18 @@ from sphinx.application import Sphinx
 
 from book.exercises import model
 from bookext import etcd_notes, fill_twins
-from bookext.fill_answers import FIGURE, Answer, data, mark_listing, mark_quotations, marked
+from bookext.fill_answers import (
+    FIGURE,
+    Answer,
+    data,
+    mark_attempts,
+    mark_listing,
+    mark_quotations,
+    marked,
+)
 from weave.errors import WeaveError
 from weave.etcd import files
-from weave.pages import exercise_files
+from weave.pages import attempts, exercise_files
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
@@ -86,6 +94,7 @@ def add_to_page(
     for answer in answers:
         twins = fill_twins.find(answer, text, parts)
         text = _mark_others(text, answer, twins, doctree)
+        text = mark_attempts(text, answer, attempts.of_chapter(history, chapter.slug))
         fills[answer.exercise.id] = {
             "anchor": answer.task.anchor,
             "stage": answer.stage.name,

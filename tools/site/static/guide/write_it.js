@@ -79,7 +79,8 @@
     fill.article = document.getElementById(fill.anchor);
     const mark = `[data-answers="${id}"]`;
     const figures = all(`figure.excerpt:is(${mark}, :has(.x-line${mark}))`);
-    const listing = mainListing(figures, fill.stage);
+    const listing =
+      figures.find((one) => one.matches(".x-attempt")) ?? mainListing(figures, fill.stage);
     if (listing) {
       const [before, after] = _("The exercise “{exercise}” is at its step.").split("{exercise}");
       fill.home = make("p", { className: "write-it-moved" }, before, linkTo(id), after);
@@ -173,10 +174,15 @@
     update();
   }
 
-  /** Closes the editor of "Edit and run" while it shows a file that contains an answer. */
-  function closeFile(path, editor) {
+  /**
+   * Closes the editor of "Edit and run" while it shows a file that contains an answer. `replaced`
+   * is the exercise whose answer an attempt has replaced in the editor, if any.
+   */
+  function closeFile(path, editor, replaced) {
     for (const notice of all(".write-it-notice", editor.parentElement)) notice.remove();
-    const ids = Object.keys(fills).filter((id) => fills[id].files.includes(path));
+    const ids = Object.keys(fills).filter(
+      (id) => id !== replaced && fills[id].files.includes(path),
+    );
     for (const id of ids)
       addNotice(editor, id, _("This file contains the answer to “{exercise}”."));
     if (ids.length) editor.dataset.answers = ids.join(" ");

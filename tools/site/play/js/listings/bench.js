@@ -1,7 +1,8 @@
 // The editor for a chapter's listings, with its buttons and the result of the last run.
 //
 // It shows one variant of the chapter's code at a time: the reader's own, or a deliberate bug. Each
-// variant has its own edits, so trying a bug never touches the reader's own.
+// variant has its own edits, so trying a bug never touches the reader's own. An attempt is treated
+// as a bug that replaces a whole function.
 
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
@@ -193,7 +194,7 @@ export class Bench {
       changed: () => this.#changed(),
       check: () => this.#run(),
     });
-    if (bug && !(bug.file in edits.changed)) {
+    if (bug && !bug.attempt && !(bug.file in edits.changed)) {
       this.#show(bug.file);
       this.editor.markBug(bug.line, bug.after.length || bug.before.length);
     }
@@ -212,7 +213,9 @@ export class Bench {
       );
     else if (this.bug)
       this.#notify(
-        _("This copy has the deliberate bug. Your own edits are kept apart."),
+        this.bug.attempt
+          ? _("This copy has the attempt, for you to repair. Your own edits are kept apart.")
+          : _("This copy has the deliberate bug. Your own edits are kept apart."),
         button(_("Back to my code"), leave),
       );
     else this.notice.replaceChildren();
@@ -269,7 +272,7 @@ export class Bench {
       this.#reads[path] = textIn(this.pack, path);
       this.editor.put({ [path]: this.#reads[path] });
     }
-    globalThis.BOOK_WRITE_IT?.closeFile(path, this.box);
+    globalThis.BOOK_WRITE_IT?.closeFile(path, this.box, this.bugBox?.dataset.replaces);
     this.editor.show(path);
     this.chooser.value = path;
   }

@@ -3,8 +3,8 @@
 // Each edited file is one item of localStorage, so tabs that edit different files do not interfere.
 // The key is raft-step-by-step.listings/CHAPTER/VARIANT/PATH, and the value is the JSON {format,
 // base, text}. VARIANT is "own", or the test of the deliberate bug on top of which the edit was
-// made, with "#2" for the test's second bug. `base` is a hash of the text that the reader started
-// from.
+// made, with "#2" for the test's second bug, or "attempt:NAME". `base` is a hash of the text that
+// the reader started from.
 
 const FORMAT = 1;
 export const OWN = "own";

@@ -7,6 +7,7 @@
 //   threads     whether the tests run under the explorer
 //   functions   for each editable file, [name, first line, last line, whether a test executes it]
 //   bugs        {number, file, line, before, after, test, variant}; `number` is its box, from 0
+//   attempts    like `bugs`, with the name `attempt` instead of `number`
 //   commands    {filter, omitted} for each test command: see runTests
 
 import { _ } from "../../../../drawing/language.js";
@@ -59,6 +60,11 @@ function addButtons(listings) {
     const bug = chapter.bugs.find((each) => each.number === number);
     const title = _("Apply this bug, and run the chapter's tests in your browser");
     if (bug) addToCaption(box, opener(_("Try it"), title, { bug, box }));
+  }
+  for (const bug of chapter.attempts) {
+    const box = document.getElementById(`attempt-${bug.attempt}`);
+    const title = _("Edit this attempt until the chapter's tests pass in your browser");
+    if (box) addToCaption(box, opener(_("Repair it"), title, { bug, box }));
   }
   for (const box of all(".b-run")) {
     const command = chapter.commands[box.textContent.trim().split("\n")[0].slice("$ ".length)];

@@ -1,0 +1,76 @@
+"""Implements `./book example`: plays a chapter's example with an attempt or a reader's code."""
+
+from __future__ import annotations
+
+from collections.abc import Collection
+from pathlib import Path
+
+from book.common import saved, terminal
+from book.common.paths import BUILD, shown
+from book.common.refusal import Refusal
+from book.scenes import story_program
+from weave.locks import exclusive
+from weave.pages import attempts
+from weave.trees.history import History
+
+MAX_LINES = 200  # of one run, because a reader's code may print without end
+
+
+def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) -> bool:
+    """Prints one run, or all of them. Returns False if one goes wrong without an attempt."""
+    if attempt and tree:
+        raise Refusal("--attempt and --tree both choose the code", "pass only one of them")
+    history = History()
+    sources = {c.slug: story_program.SOURCES / f"{c.slug}.cpp" for c in history.story.chapters}
+    texts = {slug: path.read_text("utf-8") for slug, path in sources.items() if path.exists()}
+    by_number = {str(c.number): c.slug for c in history.story.chapters}
+    offered = [slug for slug, text in texts.items() if story_program.runs(text)]
+    slug = _choice("example of the chapter", by_number.get(chapter.lstrip("0"), chapter), offered)
+    story, stage = texts[slug], history.story.stages_of(slug)[-1]
+    tests, known = story_program.runs(story), attempts.of_chapter(history, slug)
+    chosen = [_choice("run", run, tests)] if run else list(tests)
+    attempt = _choice("attempt", attempt, [one.name for one in known]) if attempt else ""
+    code = story_program.needed_files(history.tree(stage), story)
+    if tree:
+        code = story_program.needed_files(_read_tree(tree, code, stage.name), story)
+    else:
+        code = story_program.instrumented(code, story, known)
+    where = BUILD / "examples" / slug
+    with exclusive(where.with_suffix(".lock")):
+        with terminal.step_before_output()("Compiling the example"):
+            story_program.build(sources[slug], code, where)
+        results = []
+        for name in chosen:
+            if not run:
+                terminal.line(f"\n{name}:", "bold")
+            results.append(story_program.play(where, tests[name], attempt))
+            _print(results[-1], with_result=not attempt and (bool(tree) or not results[-1].passed))
+    return bool(attempt) or all(result.passed for result in results)
+
+
+def _choice(what: str, typed: str, known: Collection[str]) -> str:
+    name = typed.strip().lower().replace("_", "-")
+    if name not in known:
+        remedy = f"choose one of {', '.join(known)}" if known else "leave it out"
+        raise Refusal(f"there is no {what} {typed}", remedy)
+    return name
+
+
+def _read_tree(tree: Path, needed: Collection[str], stage: str) -> dict[str, str]:
+    if missing := [name for name in needed if not (tree / name).is_file()]:
+        remedy = f"pass the folder that ./book stage {stage} writes"
+        raise Refusal(f"{shown(tree)} has no {missing[0]}", remedy)
+    paths = (path for path in tree.glob("code/**/[!.]*.[ch]pp") if path.is_file())
+    return {p.relative_to(tree).as_posix(): saved.text(p.read_bytes(), shown(p)) for p in paths}
+
+
+def _print(result: story_program.Played, with_result: bool) -> None:
+    lines = result.lines
+    if len(lines) > MAX_LINES:
+        lines = [*lines[: MAX_LINES - 1], f"… {len(lines) - MAX_LINES} more lines", lines[-1]]
+    for line in lines:
+        terminal.line(saved.printable(line))
+    if with_result and result.passed:
+        terminal.good("This run ends as it should.")
+    elif with_result:
+        terminal.bad("\n".join(["This run goes wrong.", *result.failures[:1]]))

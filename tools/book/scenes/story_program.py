@@ -1,0 +1,152 @@
+"""Builds a chapter's story against a copy of a stage, and runs its tests.
+
+The copy reports its values at each `Line` that the story declares (diagrams/stories/story.hpp). It
+also contains every attempt beside the real body, so one build serves all of them.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+import shutil
+import signal
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from pathlib import Path
+
+from book.common import process
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.cpp import cmake
+from weave.cpp import holes
+from weave.files import write_if_changed
+from weave.pages.attempts import Attempt
+from weave.pages.stories import FOLDER
+
+SOURCES = ROOT / FOLDER
+LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
+INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
+LITERAL = r'"(?:[^"\\]|\\.)*"'
+LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
+FIELD = re.compile(rf"\.(\w+) =\s*((?:{LITERAL}\s*)+|true)")
+EXAMPLE = re.compile(r"^TEST(?:_F)?\(Example, (\w+)\)", re.MULTILINE)
+RECORD = re.compile(r"^(PICTURE|VALUES|FAILURE) (.*)\n?", re.MULTILINE)
+# RAFT_CHECK's message. Its line number is wrong in the copy, and its condition may be withheld.
+BROKEN_INVARIANT = re.compile(r"^\S+:\d+: (broken invariant: .*?) \(.*", re.MULTILINE)
+TIMEOUT_SECONDS = 30
+PRELUDE = """#pragma once
+#include <sstream>
+namespace story {
+void executed(const char*, const std::string&);
+bool isAttempt(const char*);
+}
+"""
+
+
+@dataclass(frozen=True)
+class Played:
+    passed: bool
+    lines: list[str]  # what a reader sees
+    records: list[tuple[str, str]]  # the kind and the JSON of each
+
+    @property
+    def failures(self) -> list[str]:
+        return [json.loads(text) for kind, text in self.records if kind == "FAILURE"]
+
+
+def runs(story: str) -> dict[str, str]:
+    """Returns the tests of the example by the names of their runs, such as `late-report`."""
+    tests = EXAMPLE.findall(story)
+    return {re.sub(r"\B(?=[A-Z])", "-", test).lower(): f"Example.{test}" for test in tests}
+
+
+def build(source: Path, code: Mapping[str, str], where: Path) -> None:
+    """Builds the story and `code` in `where`. Raises Refusal if they do not compile."""
+    files = dict(code)
+    files["stage.cpp"] = "".join(f'#include "{n}"\n' for n in sorted(files) if n.endswith(".cpp"))
+    files["test.cpp"] = f'#line 1 "{source.name}"\n{source.read_text(encoding="utf-8")}'
+    files["code/executed.hpp"] = PRELUDE
+    for shared in (SOURCES / "story.cpp", *SOURCES.glob("*.hpp")):
+        files[shared.name] = shared.read_text(encoding="utf-8")
+    for name, text in files.items():
+        write_if_changed(where / name, text)
+
+    def run(*command: str) -> None:
+        done = process.run(command, cwd=where, env=cmake.cache_env(), timeout=cmake.PATIENCE)
+        if not done.ok:
+            raise Refusal(f"the code does not compile:\n{done.output}", "correct the first error")
+
+    compiler = cmake.quick_compiler() or "g++"
+    launcher = ["ccache"] if shutil.which("ccache") else []
+    flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
+    for unit in ("stage", "test", "story"):
+        run(*launcher, compiler, *flags, "-c", f"{unit}.cpp", "-o", f"{unit}.o")
+    run(compiler, "test.o", "stage.o", "story.o", "-lgtest", "-pthread", "-o", "story")
+
+
+def play(where: Path, tests: str, attempt: str = "") -> Played:
+    """Runs the tests that a GoogleTest filter selects, with one attempt or with the real code."""
+    command = ["./story", f"--gtest_filter={tests}"]
+    done = process.run(command, cwd=where, env={"STORY_ATTEMPT": attempt}, timeout=TIMEOUT_SECONDS)
+    text, aborts = BROKEN_INVARIANT.subn(r"aborted: \1", RECORD.sub("", done.output))
+    lines = text.splitlines()
+    if done.timed_out:
+        lines.append(f"stopped: still running after {TIMEOUT_SECONDS} s")
+    elif done.code < 0 and not aborts:
+        lines.append(f"crashed: {signal.strsignal(-done.code)}")
+    return Played(done.ok, lines, RECORD.findall(done.output))
+
+
+def needed_files(tree: Mapping[str, str], story: str) -> dict[str, str]:
+    """Returns the headers that the story reaches, and the sources of those headers' modules."""
+    modules = {name: found[1] for name in tree if (found := LIBRARY_SOURCE.fullmatch(name))}
+    needed: dict[str, str] = {}
+    unread = [story]
+    while unread:
+        for header in INCLUDE.findall(unread.pop()):
+            if (SOURCES / header).exists():
+                unread.append((SOURCES / header).read_text(encoding="utf-8"))
+            sources = (name for name, module in modules.items() if header.startswith(f"{module}/"))
+            for name in (f"code/{header}", *sources):
+                if name in tree and name not in needed:
+                    needed[name] = tree[name]
+                    unread.append(tree[name])
+    return needed
+
+
+def instrumented(
+    tree: Mapping[str, str], story: str, attempts: Sequence[Attempt] = ()
+) -> dict[str, str]:
+    """Returns the tree with the attempts, and a call of `story::executed` at each `Line`."""
+    lines = {name: text.split("\n") for name, text in tree.items()}
+    for declaration in LINE.findall(story):
+        fields = {
+            key: "".join(map(json.loads, re.findall(LITERAL, value)))
+            for key, value in FIELD.findall(declaration)
+        }
+        name, file, piece = fields["name"], fields["file"], fields["text"]
+        found = [n for n, line in enumerate(tree.get(file, "").split("\n")) if piece in line]
+        if len(found) != 1:
+            problem = f"{len(found)} lines of {file} contain `{piece}`"
+            raise Refusal(problem, f"give the Line {name} a text that selects one line")
+        parts = enumerate(re.split(r"\{(.*?)\}", fields["show"]))
+        shown = " << ".join(f"({part})" if n % 2 else json.dumps(part) for n, part in parts)
+        stream = f"std::ostringstream() << std::boolalpha << {shown}"
+        call, line = f'::story::executed("{name}", ({stream}).str());', lines[file][found[0]]
+        lines[file][found[0]] = f"{call}\n{line}" if "before" in fields else f"{line}\n{call}"
+    for attempt in attempts:
+        if attempt.symbol.file not in lines:
+            raise Refusal(f"the story does not use {attempt.symbol.file}", "include its header")
+        _add_attempt(lines[attempt.symbol.file], attempt)
+    texts = {name: "\n".join(text) for name, text in lines.items()}
+    return {n: t if t == tree[n] else f'#include "executed.hpp"\n{t}' for n, t in texts.items()}
+
+
+def _add_attempt(lines: list[str], attempt: Attempt) -> None:
+    """Makes a function choose its body at run time. The other items keep their positions."""
+    span = slice(attempt.symbol.first_line - 1, attempt.symbol.last_line)
+    text = "\n".join(lines[span])
+    begin, end = holes.body(text)
+    choice = f'if (::story::isAttempt("{attempt.name}")) {{\n{attempt.body}\n}} else'
+    both = f"{text[:begin]} {choice} {{{text[begin:end]}}}{text[end:]}"
+    lines[span] = [both] + [""] * (len(attempt.real) - 1)

@@ -1,0 +1,81 @@
+"""Reads a chapter's attempts: plausible but wrong bodies for functions of its last stage.
+
+docs/contributing/stories.rst describes the file, and book/scenes/stories.py runs the attempts.
+"""
+
+from __future__ import annotations
+
+import re
+import tomllib
+from dataclasses import dataclass, field
+from pathlib import Path
+
+from weave.cpp import holes
+from weave.cpp.symbols import Symbol
+from weave.errors import WeaveError, did_you_mean
+from weave.pages import withheld
+from weave.pages.stories import FOLDER
+from weave.story import Stage
+from weave.trees.history import History
+
+NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
+
+
+@dataclass(frozen=True)
+class Attempt:
+    name: str
+    stage: Stage
+    symbol: Symbol
+    real: list[str]  # the lines of the book's definition, with its comment
+    previous: Attempt | None  # the last attempt at the same function
+    body: str
+    harms: dict[str, str]  # for each run that goes wrong, a piece of its output
+    passes: list[str] = field(default_factory=list)
+    dies: str = ""
+    overlaps: dict[str, str] = field(default_factory=dict)
+
+    @property
+    def number(self) -> int:
+        return self.previous.number + 1 if self.previous else 1
+
+    @property
+    def lines(self) -> list[str]:
+        """The whole definition. It lacks the book's comment, which describes the book's body."""
+        text = re.sub(r"\A(?: *//.*\n)*", "", "\n".join(self.real))
+        return holes.cut(text, 1, len(self.real), self.body).split("\n")
+
+    def withheld_by(self, tasks: list[withheld.Task], history: History) -> withheld.Task | None:
+        return withheld.task_at(tasks, history, self.stage, self.symbol.file, self.symbol.line)
+
+
+def file_of(slug: str) -> str:
+    return f"{FOLDER}/{slug}.toml"
+
+
+def of_chapter(history: History, slug: str) -> list[Attempt]:
+    """Returns the attempts in the order of their file, which a chapter need not have."""
+    path, found = Path(history.root, file_of(slug)), list[Attempt]()
+    if not path.exists():
+        return []
+    stage = history.story.stages_of(slug)[-1]
+    try:
+        for name, keys in tomllib.loads(path.read_text(encoding="utf-8-sig")).items():
+            if not (NAME.fullmatch(name) and "symbol" in keys and keys.get("harms")):
+                raise ValueError(f"[{name}] needs a name like no-check, a symbol and harms")
+            symbol = history.index(stage).find(keys.pop("symbol"))
+            lines = history.text(stage, symbol.file).splitlines()
+            real = lines[symbol.first_line - 1 : symbol.last_line]
+            previous = next((one for one in reversed(found) if one.symbol == symbol), None)
+            found.append(Attempt(name, stage, symbol, real, previous, **keys))
+    except (ValueError, TypeError) as error:
+        remedy = "see docs/contributing/stories.rst"
+        raise WeaveError(file_of(slug), None, str(error), remedy) from None
+    return found
+
+
+def named(history: History, slug: str, name: str) -> Attempt:
+    known = {one.name: one for one in of_chapter(history, slug)}
+    if name not in known:
+        remedy = did_you_mean(name, known, "add it")
+        raise WeaveError(file_of(slug), None, f"there is no attempt {name}", remedy)
+    return known[name]

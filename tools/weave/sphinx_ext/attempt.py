@@ -1,0 +1,95 @@
+"""The directives `attempt` and `example`: a wrong function, and the recorded output of a run."""
+
+from __future__ import annotations
+
+import textwrap
+from difflib import SequenceMatcher
+from html import escape
+from typing import ClassVar
+
+from docutils import nodes
+from docutils.parsers.rst import directives
+from sphinx.application import Sphinx
+
+from weave.cpp.symbols import brief
+from weave.errors import WeaveError
+from weave.pages import attempts, render, stories, words
+from weave.pages.words import _
+from weave.sphinx_ext import base
+
+
+class StoryDirective(base.WeaveDirective):
+    required_arguments = 1
+
+    @property
+    def slug(self) -> str:
+        if self.chapter is None:
+            raise WeaveError("", None, f"{self.name} needs a story", "use it in a chapter")
+        return self.chapter.slug
+
+    def attempt(self, name: str) -> attempts.Attempt:
+        base.note_files(self.env, attempts.file_of(self.slug))
+        return attempts.named(base.history(), self.slug, name)
+
+
+class AttemptDirective(StoryDirective):
+    option_spec: ClassVar = {"caption": directives.unchanged_required}
+
+    def make(self) -> list[nodes.Node]:
+        attempt = self.attempt(self.arguments[0])
+        base.note_files(self.env, attempt.symbol.file)
+        scope = brief([attempt.symbol.qualified])[0]
+        if task := attempt.withheld_by(self.config.weave_withheld or [], base.history()):
+            return [self.yours(task, scope)]
+        caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
+        badge = _("Attempt {number}: not the final code", number=attempt.number)
+        html = (
+            f'<figure class="excerpt x-attempt" id="attempt-{attempt.name}" data-view="build">'
+            f'<figcaption><span class="x-where"><span class="x-badge">{badge}</span> '
+            f'{caption}</span></figcaption><section class="x-code highlight">'
+            f'<pre tabindex="0" role="group" aria-label="{escape(scope)}, {badge}">'
+            f"<code>{_code(attempt)}</code></pre></section></figure>"
+        )
+        return [base.raw(html)]
+
+
+def _code(attempt: attempts.Attempt) -> str:
+    """Returns the lines as HTML, and highlights those that the previous attempt lacks."""
+    old, new = (textwrap.dedent("\n".join(a.lines)) for a in (attempt.previous or attempt, attempt))
+    same = SequenceMatcher(None, old.split("\n"), new.split("\n")).get_matching_blocks()
+    kept = {block.b + offset for block in same for offset in range(1, block.size + 1)}
+    return "".join(
+        f'<span class="x-line x-ctx{render.MARKED * (n not in kept)}" data-n="{n}">{line}\n</span>'
+        for n, line in enumerate(render.highlighted(new + "\n")[:-1], 1)
+    )
+
+
+class ExampleDirective(StoryDirective):
+    option_spec: ClassVar = {"attempt": directives.unchanged_required}
+
+    def make(self) -> list[nodes.Node]:
+        root, run, name = base.history().root, self.arguments[0], self.options.get("attempt", "")
+        self.env.note_dependency(str(stories.recording_path(root, self.slug)))
+        harm = self.attempt(name).harms.get(run) if name else None
+        output = stories.output(root, self.slug, run, name)
+        command = f"$ ./book example {self.slug} {run}" + (name and f" --attempt {name}")
+        text = "\n".join([command, *output])
+        block = nodes.literal_block(text, text, language="console", classes=["b-console"])
+        harmful = [n for n, line in enumerate(output, 2) if harm and harm in line]
+        block.attributes.update(linenos=False, highlight_args={"hl_lines": harmful})
+        box = nodes.container("", block, classes=["b-run", "b-example"])
+        if harm:
+            box["classes"] += ["b-harm", f"attempt-{name}"]
+        if self.env.new_serialno("example") == 0:
+            note = _(
+                "Run this in the repository's root. To run your own code instead, edit the tree of "
+                "``./book stage {stage}``, and pass ``--tree practice/stages/{stage}``.",
+                stage=self.stage.name,
+            )
+            box += nodes.paragraph("", "", *self.own(note), classes=["b-where"])
+        return [box]
+
+
+def setup(app: Sphinx) -> None:
+    app.add_directive("attempt", AttemptDirective)
+    app.add_directive("example", ExampleDirective)
