@@ -67,6 +67,26 @@ def translate(
     raise typer.Exit(report.print_reports(files or everything, show_warnings=bool(files)))
 
 
+@command()
+def repin(
+    etcd: str = typer.Option("", metavar="REV", help="Tag, branch or full commit ID of etcd."),
+    raft: str = typer.Option("", metavar="REV", help="The same for etcd's Raft library."),
+    write: bool = typer.Option(False, "--write", help="Move the pins and renumber the references."),
+    accept: Optional[List[str]] = typer.Option(
+        None,
+        metavar="RANGE",
+        show_default=False,
+        help="Accept the changed text of a range, such as raft.go#L10-L20; may be repeated.",
+    ),
+) -> None:
+    """List the book's references whose code differs in another etcd, by default in main."""
+    from book.common.paths import ROOT
+    from book.etcd_source.repin import run
+
+    revisions = {key: name for key, name in (("etcd", etcd), ("raft", raft)) if name}
+    run(ROOT, revisions, write, accept or [])
+
+
 PARTS = typer.Option(
     None,
     "--part",

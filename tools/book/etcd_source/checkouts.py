@@ -6,14 +6,14 @@ import os
 import re
 import shutil
 import tempfile
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from pathlib import Path
 
 from book.common import process
 from book.common.paths import CACHE
 from book.common.refusal import Refusal
 from book.common.terminal import Step, warn
-from weave.etcd.links import PINNED
+from weave.etcd.links import PINNED, Repository
 
 TIMEOUT_SECONDS = 60  # without any progress; a slow download may take longer
 MODE = "BOOK_ETCD_SOURCE"
@@ -62,10 +62,13 @@ def download_for_site(
         warn(f"links to etcd's source lead to GitHub, because {reason} — {remedy}")
 
 
-def pinned() -> dict[str, Path]:
+def pinned(release: Mapping[str, Repository] = PINNED) -> dict[str, Path]:
     """Returns the directory of each repository by its key in PINNED, after downloading it."""
     try:
-        return {key: checkout(_address(key), PINNED[key].commit, _directory(key)) for key in PINNED}
+        return {
+            key: checkout(_address(key), one.commit, _directory(key).with_name(one.commit))
+            for key, one in release.items()
+        }
     except OSError as error:
         raise Unavailable(f"the download cannot be stored ({error})") from None
 
@@ -83,6 +86,23 @@ def _address(key: str) -> str:
 
 def _directory(key: str) -> Path:
     return CACHE / "etcd-source" / PINNED[key].commit
+
+
+def resolve(key: str, revision: str) -> Repository:
+    """Returns the pin for a tag, a branch or a full commit ID.
+
+    A branch moves on, so its pin has the abbreviated commit in place of a tag."""
+    name, tag = PINNED[key].name, f"refs/tags/{revision}"
+    if re.fullmatch(r"[0-9a-f]{40}", revision):
+        return Repository(name, revision[:12], revision)
+    refs = (f"{tag}^{{}}", tag, f"refs/heads/{revision}")  # ^{} is an annotated tag's commit
+    command = ["git", "ls-remote", "--", _address(key), *refs]
+    done = process.run(command, env={"GIT_TERMINAL_PROMPT": "0"}, timeout=TIMEOUT_SECONDS)
+    for ref in refs:
+        if found := re.search(rf"^(\w+)\t{re.escape(ref)}$", done.output, re.M):
+            return Repository(name, revision if ref.startswith(tag) else found[1][:12], found[1])
+    reason = "not a tag, branch or full commit ID" if done.ok else _reason(done)
+    raise Unavailable(CREDENTIALS.sub(r"\1", f"git cannot find {revision} in {name} ({reason})"))
 
 
 def checkout(url: str, commit: str, directory: Path) -> Path:

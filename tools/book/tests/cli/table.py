@@ -133,6 +133,9 @@ AUTHOR = (
     Row('cp -v "$ROOT/diagrams/scenarios/asks_first.txt" .', "asks_first"),
     Row("./book scenario asks_first.txt --rewrite --svg run.svg && cat run.svg", "</svg>"),
     Row('./book translate --check "$ROOT/locale/zh_CN/index.po"', "index"),
+    # A real move needs etcd's repositories; etcd_source/test_repin.py makes its own.
+    Row("git init -q empty && BOOK_ETCD_REPOSITORY=empty ./book repin --etcd v9", "not a tag", 1),
+    Row("./book repin --write", "add --etcd, --raft or both", status=2),
     Row("./book test --list", "commands"),
     Row("./book test --deep --plan", "commands"),
     Row("./book test --quick --plan", "lint"),
