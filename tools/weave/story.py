@@ -36,7 +36,6 @@ class Chapter:
     part: int
     slug: str
     title: str
-    planned: tuple[str, ...] = ()  # of one that is not written: the stages that it will bring
     formerly: tuple[str, ...] = ()  # its titles in earlier releases
     shares: str = ""  # a neighbour's stage, if the chapter has none of its own
 
@@ -61,8 +60,7 @@ class Stage:
 class Story:
     root: Path
     parts: tuple[Part, ...]
-    chapters: tuple[Chapter, ...]  # those that are written
-    coming: tuple[Chapter, ...]  # those that are planned
+    chapters: tuple[Chapter, ...]
     stages: tuple[Stage, ...]
     lines: tuple[str, ...] = field(default=(), repr=False, compare=False)
 
@@ -110,17 +108,16 @@ class Story:
         )
 
     def any_chapter(self, target: str) -> Chapter:
-        """What a page may speak of: the chapter of that slug, written or planned. A slug that
-        begins with a capital begins a sentence."""
+        """The chapter that a role names. The slug has a capital at the start of a sentence."""
         slug = target[:1].lower() + target[1:]
-        for chapter in self.chapters + self.coming:
+        for chapter in self.chapters:
             if chapter.slug == slug:
                 return chapter
         raise WeaveError(
             STORY,
             None,
             f"there is no chapter {slug}",
-            did_you_mean(slug, [c.slug for c in self.chapters + self.coming]),
+            did_you_mean(slug, [c.slug for c in self.chapters]),
         )
 
     def reference(self, role: str, target: str) -> str:
@@ -230,7 +227,6 @@ def _read(root: Path, data: dict[str, Any], lines: tuple[str, ...]) -> Story:
                 len(parts),
                 _need(table, "slug", str, where),
                 _need(table, "title", str, where),
-                _names(table, "planned", where),
                 _names(table, "formerly", where),
                 _need(table, "shares", str, where) if "shares" in table else "",
             )
@@ -239,15 +235,7 @@ def _read(root: Path, data: dict[str, Any], lines: tuple[str, ...]) -> Story:
                 _stage(len(stages) + n, chapter.slug, stage)
                 for n, stage in enumerate(table.get("stage", []), 1)
             ]
-    written = {stage.chapter for stage in stages} | {c.slug for c in chapters if c.shares}
-    return Story(
-        root,
-        tuple(parts),
-        tuple(c for c in chapters if c.slug in written),
-        tuple(c for c in chapters if c.slug not in written),
-        tuple(stages),
-        lines,
-    )
+    return Story(root, tuple(parts), tuple(chapters), tuple(stages), lines)
 
 
 def _need(table: dict[str, Any], key: str, kind: type, where: str) -> Any:
@@ -305,7 +293,7 @@ def _judge(story: Story) -> None:
 
 def _judge_chapters(story: Story) -> None:
     slugs: set[str] = set()
-    for chapter in sorted(story.chapters + story.coming, key=lambda c: c.number):
+    for chapter in story.chapters:
         line = story.line_of(f'"{chapter.slug}"')
         if not re.fullmatch(r"[a-z][a-z0-9]*(-[a-z0-9]+)*", chapter.slug):
             raise WeaveError(
@@ -322,29 +310,13 @@ def _judge_chapters(story: Story) -> None:
                 "give one of them another slug",
             )
         slugs.add(chapter.slug)
-        if chapter in story.chapters and chapter.planned:
-            raise WeaveError(
-                STORY,
-                line,
-                f"the chapter {chapter.slug} has stages and `planned`",
-                "remove `planned`, because the chapter is written",
-            )
-        if chapter in story.coming and not chapter.planned:
+        if not chapter.shares and all(stage.chapter != chapter.slug for stage in story.stages):
             raise WeaveError(
                 STORY,
                 line,
                 f"the chapter {chapter.slug} has no stage",
-                "add a [[part.chapter.stage]], name a neighbour's stage in `shares`, or list its "
-                "future stages in `planned`",
+                "add a [[part.chapter.stage]], or name a neighbour's stage in `shares`",
             )
-    if story.coming and min(c.number for c in story.coming) < story.chapters[-1].number:
-        first = min(story.coming, key=lambda c: c.number)
-        raise WeaveError(
-            STORY,
-            story.line_of(f'"{first.slug}"'),
-            f"the planned chapter {first.slug} comes before written chapters",
-            "move it after them, because stages must be consecutive",
-        )
 
 
 def _judge_sharing(story: Story) -> None:

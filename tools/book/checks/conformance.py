@@ -8,9 +8,8 @@ from __future__ import annotations
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken
-from book.common.paths import ROOT, in_repository
+from book.common.paths import in_repository
 from book.lab.conformance import comparison, coverage, files, peers, scripts, transport
-from weave import story
 
 SEED, COUNT = 1, 2000
 SCRIPT_COUNT = 60
@@ -58,11 +57,10 @@ def transport_check(_: Context) -> Outcome:
 
 def _scripts(program: Path, rewrite: bool) -> list[str]:
     """Runs etcd's own interaction tests, and returns the problems with them or their report."""
-    outline = story.load(ROOT)
     outcomes = {f.name: scripts.outcome(program, f) for f in scripts.etcd_test_files(peers.GO)}
-    if problems := scripts.unexpected_failures(outcomes, outline):
+    if problems := [f"{name}: {error}" for name, error in outcomes.items() if error]:
         return problems
-    report = scripts.report(outcomes, outline)
+    report = scripts.report(outcomes)
     if rewrite:
         scripts.REPORT.write_text(report, encoding="utf-8")
     if scripts.REPORT.read_text(encoding="utf-8") == report:

@@ -74,7 +74,7 @@ def check_text(file: str, text: str, story: Story) -> Iterator[WeaveError]:
 
 
 def _remedy(file: str, number: int, story: Story) -> str:
-    slugs = [c.slug for c in story.chapters + story.coming if c.number == number]
+    slugs = [c.slug for c in story.chapters if c.number == number]
     if Path(file).suffix in WITH_ROLES:
         return f"write :chapter:`{slugs[0] if slugs else 'slug'}`"
     return "name the subject instead" + (f", {slugs[0]}" if slugs else "")

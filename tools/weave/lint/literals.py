@@ -85,8 +85,7 @@ def names(text: str) -> list[str]:
 
 def our_names(root: Path, story: Story) -> set[str]:
     """Returns the identifiers of all stages, and the names of all files and folders."""
-    found = {stage for chapter in story.coming for stage in chapter.planned}
-    found |= {stage.name for stage in story.stages}
+    found = {stage.name for stage in story.stages}
     for folder in SEARCHED:
         for path in (root / folder).rglob("*"):
             if "__pycache__" not in path.parts:

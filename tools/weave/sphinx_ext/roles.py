@@ -70,7 +70,7 @@ class StageRole(WeaveRole):
 
 
 class ChapterRole(WeaveRole):
-    """A chapter's number, and the way there; a chapter that is not written has no page yet."""
+    """A chapter's number, as a link to its page."""
 
     def make(self) -> nodes.Node:
         story = base.history().story
@@ -82,7 +82,7 @@ class ChapterRole(WeaveRole):
         page = chapter.page.removesuffix(".rst")
         inner = nodes.inline("", text, classes=["chapter-ref"])
         base.note_files(self.env, STORY)
-        if chapter.planned or page == self.env.docname:
+        if page == self.env.docname:
             return inner
         return addnodes.pending_xref(
             "",

@@ -37,7 +37,8 @@ def test_a_walk_has_lanes_hand_offs_and_callers():
     assert [step.caller for step in first] == [None, first[0], first[1], first[0]]
     assert (first[3].via, first[3].line) == ("step", 16)
     assert legs[1].steps[0].caller is None
-    assert legs[1].steps[0].link.url.endswith("/etcd/blob/v3.7.1/server/etcdserver/raft.go#L7-L9")
+    tag = links.PINNED["etcd"].tag
+    assert legs[1].steps[0].link.url.endswith(f"/etcd/blob/{tag}/server/etcdserver/raft.go#L7-L9")
 
 
 @pytest.mark.parametrize(

@@ -17,7 +17,6 @@ STORY = Story(
     root=None,
     parts=(Part(1, "One"),),
     chapters=(Chapter(1, 1, "first", "First"),),
-    coming=(),
     stages=tuple(Stage(name, n, "first") for n, name in enumerate(STAGES, 1)),
 )
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 from concurrent.futures import ThreadPoolExecutor
-from dataclasses import replace
 
 import pytest
 
@@ -166,15 +165,10 @@ Mind this.
     )
 
 
-def test_plain_replaces_chapter_roles_with_numbers(monkeypatch):
+def test_plain_replaces_chapter_roles_with_numbers():
     number = story.load().any_chapter("replication").number
-    planned = story.Chapter(99, 6, "telepathy", "Telepathy", planned=("TELEPATHY",))
-    with_a_plan = replace(story.load(), coming=(planned,))
-    monkeypatch.setattr(story, "load", lambda: with_a_plan)
-    assert rst.plain(
-        f":chapter:`Replication`, :chapter:`{planned.slug}`, ``x`` and\n"
-        ":chapter-number:`replication`."
-    ) == (f"Chapter {number}, chapter {planned.number}, x and\n{number}.\n")
+    text = ":chapter:`Replication`, :chapter:`replication`, ``x``,\n:chapter-number:`replication`."
+    assert rst.plain(text) == f"Chapter {number}, chapter {number}, x,\n{number}.\n"
     with pytest.raises(WeaveError, match="there is no chapter relpication — did you mean repl"):
         rst.plain(":chapter:`relpication`")
 

@@ -9,6 +9,8 @@ from pathlib import Path
 
 import pytest
 
+from weave.etcd.links import PINNED
+
 pytest.importorskip("sphinx")
 DOCS = Path(__file__).resolve().parents[2]
 
@@ -101,7 +103,8 @@ def test_a_walk_and_supporting_code_are_drawn(tree):
         "walk-hand-off lane-0 to-right span-1",
         "walk-leg lane-1",
     ]
-    nested = r"Starts\. <span[^>]*>node.go:3</span></p>\s*<ul.*?v3.7.0/node.go#L9.*?<em>Waits"
+    tag = PINNED["raft"].tag
+    nested = rf"Starts\. <span[^>]*>node.go:3</span></p>\s*<ul.*?{tag}/node.go#L9.*?<em>Waits"
     assert re.search(nested, html, re.DOTALL)
     assert re.search(r'ALPHA.html#code-base-old-hpp".*?Is old', html, re.DOTALL)
 
@@ -118,7 +121,7 @@ def test_pages_build(tree):
     assert "⋯ add" in html and "The class." in html
     assert 'href="#inv-alpha-1"' in html
     assert 'href="../source/ALPHA.html#code-base-counter-hpp-L' in html
-    assert "blob/v3.7.0/node.go" in html
+    assert f"blob/{PINNED['raft'].tag}/node.go" in html
     row = re.search(r"<tr[^>]*><td><p>.*?base/counter.hpp.*?</tr>", html, re.DOTALL)
     assert row and ">.cpp<" in row[0] and ">_test.cpp<" in row[0] and "1 test" in row[0]
     assert row[0].count("Counter</code>") + row[0].count(">Counter<") == 1
@@ -239,17 +242,8 @@ Reference
     assert 'href="../reference.html#c.SAY"' in html
 
 
-PLANNED = """
-[[part.chapter]]
-slug = "third"
-title = "Third"
-planned = ["GAMMA"]
-"""
-
-
 def referring(tree, text: str) -> subprocess.CompletedProcess:
-    """The small book with a planned chapter, and a page that speaks of chapters."""
-    tree.write("chapters/story.toml", tree.read("chapters/story.toml") + PLANNED)
+    """The small book with a page that speaks of chapters."""
     tree.write("notes.rst", f":orphan:\n\nNotes\n=====\n\n{text}\n")
     return build(tree, "html", *STRICT)
 
@@ -260,9 +254,6 @@ def referring(tree, text: str) -> subprocess.CompletedProcess:
         (":chapter:`second`", '<a href="chapters/second.html">chapter\xa02</a>'),
         (":chapter:`Second`", '<a href="chapters/second.html">Chapter\xa02</a>'),
         (":chapter-number:`second`", '<a href="chapters/second.html">2</a>'),
-        (":chapter:`third`", "chapter\xa03"),
-        (":chapter:`Third`", "Chapter\xa03"),
-        (":chapter-number:`third`", "3"),
     ],
 )
 def test_a_chapter_is_called_by_its_number(tree, role, said):

@@ -90,52 +90,27 @@ def test_numbers_are_places(tree):
     ]
 
 
-def test_a_planned_chapter_has_a_number_and_no_page(tree):
-    good = tree.read("chapters/story.toml")
-    third = '\n[[part.chapter]]\nslug = "third"\ntitle = "Third"\n'
-    tree.write("chapters/story.toml", good + third + 'planned = ["GAMMA"]\n')
-    s = story.load(tree.root)
-    assert [c.slug for c in s.chapters] == ["first", "second"]
-    assert (s.any_chapter("third").number, s.any_chapter("third").planned) == (3, ("GAMMA",))
-    with pytest.raises(WeaveError, match="there is no chapter thrid — did you mean third"):
-        s.any_chapter("thrid")
-    tree.write("chapters/story.toml", good + third)
-    assert "the chapter third has no stage — add a" in refusal(tree)
-    tree.write(
-        "chapters/story.toml", good + third.replace("third", "first") + 'planned = ["GAMMA"]\n'
-    )
-    assert "the chapter first is defined twice" in refusal(tree)
-    tree.write(
-        "chapters/story.toml", good + third.replace('"third"', '"3rd"') + 'planned = ["GAMMA"]\n'
-    )
-    assert "3rd is not a valid chapter slug" in refusal(tree)
-    tree.write(
-        "chapters/story.toml",
-        good.replace('title = "First"', 'title = "First"\nplanned = ["GAMMA"]'),
-    )
-    assert "the chapter first has stages and `planned`" in refusal(tree)
-    tree.write(
-        "chapters/story.toml",
-        good.replace(
-            '[[part.chapter]]\nslug = "second"',
-            third + 'planned = ["GAMMA"]\n\n[[part.chapter]]\nslug = "second"',
-        ),
-    )
-    assert "the planned chapter third comes before written chapters" in refusal(tree)
+@pytest.mark.parametrize(
+    "slug, problem",
+    [
+        ("third", "the chapter third has no stage — add a"),
+        ("first", "the chapter first is defined twice"),
+        ("3rd", "3rd is not a valid chapter slug"),
+    ],
+)
+def test_a_chapter_needs_a_stage_and_a_valid_slug_of_its_own(tree, slug, problem):
+    added = f'\n[[part.chapter]]\nslug = "{slug}"\ntitle = "Third"\n'
+    tree.write("chapters/story.toml", tree.read("chapters/story.toml") + added)
+    assert problem in refusal(tree)
 
 
 def test_references_in_a_terminal_are_spoken(tree):
-    tree.write(
-        "chapters/story.toml",
-        tree.read("chapters/story.toml")
-        + '\n[[part.chapter]]\nslug = "third"\ntitle = "Third"\nplanned = ["GAMMA"]\n',
-    )
     s = story.load(tree.root)
     assert (
         s.plain(
-            "Look at :chapter:`second`. :chapter:`Third` and :chapter-number:`first` are `code`."
+            "Look at :chapter:`second`. :chapter:`First` and :chapter-number:`first` are `code`."
         )
-        == f"Look at chapter {2}. Chapter {3} and 1 are `code`."
+        == f"Look at chapter {2}. Chapter {1} and 1 are `code`."
     )
     with pytest.raises(WeaveError, match="there is no chapter secnod — did you mean second"):
         s.plain(":chapter:`secnod`")
@@ -177,7 +152,6 @@ def test_cmake_gets_files_and_constants(tree):
 
 def test_words_that_come_later_name_stages_of_the_story():
     s = story.load()
-    known = {name for chapter in s.coming for name in chapter.planned} | set(s.names)
     later = (s.root / "code/rafttest/later.cpp").read_text(encoding="utf-8")
     named = re.findall(r'\{"[\w-]*", "([A-Z_]+)"\}', later)
-    assert len(named) > 10 and set(named) <= known
+    assert len(named) > 10 and set(named) <= set(s.names)

@@ -34,7 +34,7 @@ def part_number(number):
 
 
 class FloorPlan(SphinxDirective):
-    """The parts in reading order, each with its chapters and those still to be written."""
+    """The parts in reading order, each with its chapters."""
 
     def run(self):
         story = load(self.env.srcdir)
@@ -43,11 +43,6 @@ class FloorPlan(SphinxDirective):
 
     def room(self, story, part):
         chapters = [chapter for chapter in story.chapters if chapter.part == part.number]
-        coming = [
-            make("li", nodes.Text(text(chapter.title, "a chapter to come")))
-            for chapter in story.coming
-            if chapter.part == part.number
-        ]
         number = make("span", nodes.Text(part_number(part.number)), class_="part-number")
         promise = nodes.Text(text(part.promise, "what a part is about"))
         title = nodes.Text(text(part.title, "title of a part"))
@@ -58,10 +53,7 @@ class FloorPlan(SphinxDirective):
         if chapters:
             rows = [self.chapter(chapter) for chapter in chapters]
             body.append(make("ol", *rows, class_="part-chapters", start=str(chapters[0].number)))
-        if coming:
-            body.append(make("p", nodes.Text(_("Still to be written")), class_="part-status"))
-            body.append(make("ul", *coming, class_="part-chapters"))
-        return make("section", *body, class_="plan-room" + ("" if chapters else " coming"))
+        return make("section", *body, class_="plan-room")
 
     def chapter(self, chapter):
         docname = f"chapters/{chapter.slug}"

@@ -15,17 +15,18 @@ from bookext.member_map import BUILT, CURRENT, LATER  # noqa: E402
 from weave import story  # noqa: E402
 
 BOOK = story.load()
-WRITTEN = [chapter for chapter in BOOK.chapters if not chapter.planned]
 LAYOUTS = [member_layouts.WIDE, member_layouts.NARROW]
 
 
 def up_to(slug):
-    slugs = [chapter.slug for chapter in WRITTEN]
+    slugs = [chapter.slug for chapter in BOOK.chapters]
     return slugs[: slugs.index(slug) + 1]
 
 
 def test_every_chapter_about_the_server_has_its_components():
-    assert set(member_map.SUBJECTS) == {c.slug for c in WRITTEN if c.part >= member_map.FIRST_PART}
+    assert set(member_map.SUBJECTS) == {
+        c.slug for c in BOOK.chapters if c.part >= member_map.FIRST_PART
+    }
     named = member_map.EARLIER_PARTS.union(*member_map.SUBJECTS.values())
     assert named == set(member_map.COMPONENTS)
 

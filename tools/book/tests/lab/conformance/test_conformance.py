@@ -3,14 +3,12 @@
 import re
 import shutil
 import sys
-from dataclasses import replace
 
 import pytest
 
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.conformance import compare, comparison, coverage, faults, players, scenarios, scripts
-from weave import story
 
 
 def teller(wrong=lambda heard: None):
@@ -199,34 +197,19 @@ def test_a_crash_of_ours_is_a_difference_and_is_made_short():
     assert compare.shrink(found, differ).lines == ["campaign 3", "status 3"]
 
 
-def test_of_a_file_of_etcds_it_is_said_what_it_waits_for(tmp_path):
-    program, script = tmp_path / "scenario", tmp_path / "a.txt"
-    program.write_text(
-        "#!/bin/sh\ngrep -q strange $2 && echo lost && exit 1\n"
-        'echo "$2:4: comes with the stage LATER"\nexit 1\n'
-    )
+@pytest.mark.parametrize(
+    "body, error", [("exit 0", ""), ("echo lost; exit 1", "lost"), ("exit 3", "exit status 3")]
+)
+def test_the_outcome_of_an_interaction_test_is_its_error(tmp_path, body, error):
+    program = tmp_path / "scenario"
+    program.write_text(f"#!/bin/sh\n{body}\n")
     program.chmod(0o755)
-    script.write_text("prevote")
-    assert scripts.outcome(program, script) == "LATER"
-    script.write_text("strange")
-    assert scripts.outcome(program, script) == "lost"
+    assert scripts.outcome(program, tmp_path / "a.txt") == error
 
 
-def test_the_report_on_etcds_files_names_the_chapters_to_come():
-    first = story.Chapter(99, 6, "telepathy", "Telepathy", planned=("TELEPATHY",))
-    told = replace(story.load(), coming=(first,))
-    outcomes = {"a.txt": "", "b.txt": first.planned[0], "c.txt": ""}
-    assert scripts.report(outcomes, told) == (
-        "2 of etcd's 3 files are played byte for byte:\n  a  c\n\n"
-        f'1 wait for "{first.title}":\n  b\n'
-    )
-    assert scripts.unexpected_failures(outcomes, told) == []
-
-
-def test_a_file_that_neither_plays_nor_waits_is_told():
-    assert scripts.unexpected_failures(
-        {"a.txt": "", "b.txt": "an answer differs"}, story.load()
-    ) == ["b.txt: an answer differs"]
+def test_the_report_names_the_interaction_tests_that_pass():
+    report = scripts.report({"a.txt": "", "b.txt": "lost", "c.txt": ""})
+    assert report == "2 of etcd's 3 files are played byte for byte:\n  a  c\n"
 
 
 @pytest.mark.skipif(not shutil.which("go"), reason="there is no Go")
