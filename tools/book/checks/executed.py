@@ -2,6 +2,9 @@
 
 The check compares the names in the file with those in the code. `--rewrite` measures each chapter
 whose entry is stale or missing, by compiling the chapter with a probe in each function.
+
+It does not notice a test that has started or stopped calling a function. After such a change,
+delete the chapter's entry before the rewrite, or write `{}` into the file to measure all chapters.
 """
 
 from __future__ import annotations

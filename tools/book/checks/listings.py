@@ -1,4 +1,9 @@
-"""Checks the listings that a reader can edit and run in the page: see book.wasm.listings."""
+"""Checks the listings that a reader can edit and run in the page: see book.wasm.listings.
+
+The unedited tests must pass, every offered bug must fail its test with an explaining sentence, and
+no test may reach the time limit: use `base::LoopLimit` in a loop that a bug could make endless.
+CI checks two chapters, and `--only listings` checks all.
+"""
 
 from __future__ import annotations
 

@@ -3,6 +3,9 @@
 They run in their order and as typed, so each one meets the packages that the earlier ones have
 installed. The system starts with git and a clone of the working tree, and with none of this
 machine's caches. build/test/readme/ has each command's output, and after a failure also the system.
+
+The system gets this machine's hosts file, proxy variables and local certificates. It downloads
+etcd's source only if BOOK_ETCD_SOURCE is set.
 """
 
 from __future__ import annotations

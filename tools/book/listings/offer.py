@@ -8,6 +8,12 @@ The file has an entry for each chapter whose tests a page can run:
     omitted     the chapter's other test files, which need real threads or a native build
     functions   for each listed source file and each of its functions, the first test that executes
                 the function, or "" if no test does
+
+A chapter's tests are the files that its `run` and `break-it` directives name. "Edit and run" is on
+each listing of a function that they execute, and adds the tests of the stage's Fill exercises in
+editable files (suites that end in `Exercise`). "Try it" is on a bug in an editable file whose test
+the page can run, and "Run" on a command with such a test. The chapters in PLAYED also play a failed
+test's `Cluster`, unless the test injects a message, steps a node directly, or runs very long.
 """
 
 from __future__ import annotations

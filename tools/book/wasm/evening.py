@@ -2,6 +2,9 @@
 
 It has the format of an exercise's pack (packs.py). The page compiles only the reader's file, and
 links it with the precompiled glue. tester.wasm is raftcheck's core, a complete program.
+
+Each node is a separate instance in a worker, so a crash ends only that node's step, and the tester
+can shrink and show the run. A step also ends after 20 million basic blocks, as an endless loop.
 """
 
 from __future__ import annotations

@@ -2,6 +2,9 @@
 
 The links go into the page's HTML, not into its doctree, so that the slides and the search do not
 get them. Tested by tests/test_name_links.py.
+
+A removed line is resolved at the previous stage. A page loads the script on first use, or at once
+if the site is being kept for offline reading. A handout links only what its pages print in full.
 """
 
 from __future__ import annotations

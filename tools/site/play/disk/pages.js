@@ -1,6 +1,9 @@
 // The entry point for pages opened through file://, where browsers block modules.
 // tools/book/wasm/bundle.mjs bundles it into one classic script, which static/book.js loads only on
 // such pages.
+//
+// Everything works that way except the compiler, which is too large to ship twice.
+// `node tools/site/pages_test/disk.mjs FOLDER` tests a site from the disk.
 
 const STARTS = {
   "raft-scene": () => import("../js/start.js"),

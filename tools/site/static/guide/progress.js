@@ -9,6 +9,9 @@
 // own key, which play/js/exercises/marks.js writes and this script only reads.
 //
 // This script runs before the first paint. Tested by pages_test/guide.mjs.
+//
+// The keys are separate so that forgetting the progress cannot delete an answer. The HTML always
+// has the book's order, and the scripts in this folder apply the reader's route and marks.
 (() => {
   "use strict";
 

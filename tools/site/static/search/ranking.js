@@ -1,5 +1,10 @@
 // Ranks the sections of the records in searchindex.js, which bookext/search.py writes. A section's
 // own score comes from sections.js. This file adds the score of the section's page.
+//
+// A page's score depends on its title, terms, headings and text, and on the glossary entries that
+// link to it. For a query of up to three words, the best page comes first. A chapter counts more
+// than a page of the docs, but a page with `search-terms` gains if the query has the words of one
+// of its terms or headings. A concept therefore finds its chapter, and a task finds the manual.
 (() => {
   "use strict";
 

@@ -3,6 +3,8 @@
 // WebAssembly cannot switch stacks, but with JSPI a call can wait for a promise while another call
 // runs. Each stack is therefore one call, and all but one are suspended. They share the stack
 // pointer into linear memory, which is saved and restored at each switch.
+//
+// In a browser without JSPI, the page refers the reader to the terminal.
 
 const LEFT = new Error("left for good");
 

@@ -1,5 +1,7 @@
 // Puts a C++ editor into the pane beside the text (static/pane/pane.js). While the pane is closed
 // or shows something else, the editor is in the text, below its exercise.
+//
+// The tutorial's runs stay in the text, because a laptop's window is too low for both.
 
 import { _ } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";

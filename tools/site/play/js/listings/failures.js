@@ -1,4 +1,7 @@
 // Decides what a reader sees first of the failed tests: the failures that explain themselves.
+//
+// A deliberate bug's own test comes first. Then come the tests with a sentence of four or more
+// words, from a failed check, a helper's AssertionFailure() or a broken RAFT_CHECK.
 
 import { _ } from "../../../../drawing/language.js";
 import { failure } from "../../../../judge/explain.js";
