@@ -12,7 +12,7 @@ from book.common.terminal import Step
 from book.etcd_source import checkouts, ranges, references
 from book.etcd_source.drift import Drift
 from book.etcd_source.references import Reference
-from weave.etcd import facts, links
+from weave.etcd import facts
 from weave.etcd.links import PINNED, Link, Repository
 
 PINS = "tools/weave/etcd/links.py"
@@ -26,7 +26,7 @@ def run(root: Path, revisions: Mapping[str, str], write: bool, accepted: Sequenc
         raise Refusal("--write needs the new revision", "add --etcd, --raft or both", 2)
     try:
         if accepted:
-            return _accept(root, {links.parse(target) for target in accepted})
+            return _accept(root, accepted)
         with Step("Downloading etcd's source"):
             wanted = revisions or dict.fromkeys(PINNED, "main")
             pins = PINNED | {key: checkouts.resolve(key, name) for key, name in wanted.items()}
@@ -93,13 +93,15 @@ def _write(root: Path, found: list[Reference], drift: Drift, pins: dict[str, Rep
         (root / file).write_text(text, encoding="utf-8")
 
 
-def _accept(root: Path, accepted: set[Link]) -> None:
+def _accept(root: Path, targets: Sequence[str]) -> None:
     rows, source = ranges.recorded(root), checkouts.pinned()
-    for link in accepted:
-        if all(row.link != link for row in rows):
-            raise Refusal(f"{link} is not a recorded range", "copy it from the check etcd-names")
-        if not ranges.lines(source, link):
-            raise Refusal(f"etcd has no lines {link}", "correct or remove the reference")
+    known = {str(row.link): row.link for row in rows}
+    for target in targets:
+        if target not in known:
+            raise Refusal(f"{target} is not a recorded range", "copy it from the check etcd-names")
+        if not ranges.lines(source, known[target]):
+            raise Refusal(f"etcd has no lines {target}", "correct or remove the reference")
+    accepted = {known[target] for target in targets}
     rows = {row for row in rows if row.link not in accepted}
     ranges.record(root, rows | ranges.compared(set(), accepted, source))
     print(f"Accepted. Changed ranges left: {len({row.link for row in rows if row.is_changed})}")

@@ -155,7 +155,7 @@ def test_changed_text_fails_until_each_range_is_accepted(project):
     with pytest.raises(Refusal, match="not verified against the current pins"):
         project.move()
     with pytest.raises(Refusal, match="not a recorded range"):
-        repin.run(project.root, {}, False, ["node.go"])
+        repin.run(project.root, {}, False, ["node.go:7"])
     repin.run(project.root, {}, False, ["node.go#L7", "node.go#L5-L7", "node.go#L5-L11"])
     assert project.failures(rewrite=True) == {f"{PAGE}:2"}
     repin.run(project.root, {}, False, ["node.go#L6-L8"])
