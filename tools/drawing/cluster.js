@@ -4,7 +4,7 @@
 import { _, translated } from "./language.js";
 import { WIDTHS, box, figureSvg, fromTo, legend, line } from "./figure_parts.js";
 import { small, smallWidth, title, vertical } from "./figure_parts.js";
-import { badge, el } from "./shapes.js";
+import { badge, el, num } from "./shapes.js";
 
 const WIDTH = WIDTHS.wide;
 const CARD = { width: 184, height: 82 };
@@ -12,10 +12,10 @@ const CELL = { width: 41, height: 21 };
 const ARC_HEIGHT = 28; // of the link between two neighbours
 const ARC_POINTS = 24;
 
-/** A committed entry is filled. */
+/** A committed entry is underlined. */
 function cell(x, y, width, height, isCommitted) {
-  if (!isCommitted) return box(x, y, width, height, "f-blank f-ink");
-  return el("rect", "", { x, y, width, height, rx: 3, class: "f-dot f-ink" });
+  const underline = el("path", "", { d: `M${num(x)} ${num(y + height + 3.5)}h${width}`, class: "commit" });
+  return box(x, y, width, height, "f-blank f-ink") + (isCommitted ? underline : "");
 }
 
 function card({ name, state, term, log, isCut }, left, top) {
@@ -26,7 +26,7 @@ function card({ name, state, term, log, isCut }, left, top) {
     return [
       small(x + CELL.width / 2, top + 46, index, "f-muted"),
       cell(x, top + 51, CELL.width, CELL.height, isCommitted),
-      small(x + CELL.width / 2, top + 66, value || "–", isCommitted ? "f-blank" : ""),
+      small(x + CELL.width / 2, top + 66, value || "–"),
     ];
   });
   return [

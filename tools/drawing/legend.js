@@ -98,7 +98,7 @@ const parts = () => [
         path("M42 17L47 25L38 23.5L40.5 20.5z", "head") + path("M6 4L41 20.5", "arrow"),
         pgettext("legend", "Message"),
         _(
-          "A message is sent in one row and arrives in a later one. Its label starts with its type. A pair such as 1/11 is an entry's term and index, in etcd's order. MsgApp 1/11 +2 carries the two entries after entry 1/11, whereas MsgApp [4/t2] carries entry 4/t2 itself. A number after t is always a term: t2 is term 2, and 4/t2 is the entry at index 4 with term 2.",
+          "A message is sent in one row and arrives in a later one. Its label starts with its type. MsgApp 11/t1 +2 carries the two entries after entry 11/t1, whereas MsgApp [4/t2] carries entry 4/t2 itself. A number after t is always a term: t2 is term 2, and 4/t2 is the entry at index 4 with term 2.",
         ),
       ],
     ],

@@ -110,11 +110,10 @@ function drawArrival(picture, event, lost) {
 
 /**
  * Draws a snapshot in flight, as a snapshot box near the start of the arrow. The message's text
- * gives the snapshot's last entry as 2/4 or 4/t2.
+ * gives the snapshot's last entry as 4/t2.
  */
 function snapshotInFlight(words, start, top, end, y) {
-  const [, etcds, ours] = /^MsgSnap (?:\d+\/(\d+)|(\d+)\/t\d+)$/.exec(words) ?? [];
-  const index = etcds ?? ours;
+  const [, index] = /^MsgSnap (\d+)\/t\d+$/.exec(words) ?? [];
   if (index === undefined) return "";
   const middle = 12 + snapshotWidth(index) / 2;
   const share = Math.min(0.5, middle / Math.abs(end - start));

@@ -42,9 +42,9 @@ const FORMS = [
   N_("is asked to hand over to {id}"),
   N_("is told how the snapshot to {id} ended"),
   N_("now {members}"),
-  N_("report t{term} {logTerm}/{index}"),
-  N_("writes {term}/{index}"),
-  N_("writes {term}/{index} to {lastTerm}/{last}"),
+  N_("report t{term} {index}/t{logTerm}"),
+  N_("writes {index}/t{term}"),
+  N_("writes {index}/t{term} to {last}/t{lastTerm}"),
   N_("writes term {term}, commit {commit}"),
   N_("writes snapshot {index}"),
   N_("writes nothing"),
@@ -55,10 +55,20 @@ const FORMS = [
   N_("The network is whole again."),
 ];
 
+// The labels in which code/rafttest writes entries as term/index. Other texts, such as a proposed
+// value, may contain a slash with another meaning.
+const NAMES_ENTRIES =
+  /^(MsgApp|MsgAppResp no \d+, hint|(MsgVote|MsgPreVote|report) t\d+|MsgSnap|writes) \d+\/\d/;
+
+/** Rewrites the entries in a label in the book's notation: "MsgApp 3/8" becomes "MsgApp 8/t3". */
+export const indexFirst = (text) =>
+  NAMES_ENTRIES.test(text) ? text.replace(/(\d+)\/(\d+)/g, "$2/t$1") : text;
+
 let patterns;
 
 /** Returns {form, values} for a text that matches a template, and otherwise undefined. */
-export function formOf(text) {
+export function formOf(recorded) {
+  const text = indexFirst(recorded);
   const blank = (all, name) => `(?<${name}>${BLANKS[name] ?? String.raw`\d+`})`;
   patterns ??= FORMS.map(
     (form) => new RegExp(`^${form.replace(/[.|]/g, "\\$&").replace(/\{(\w+)\}/g, blank)}$`),
@@ -73,8 +83,9 @@ export function partitionIn({ kind, text = "" }) {
   return form?.startsWith("The network is ") ? (values.ids?.split(" ") ?? []) : undefined;
 }
 
-/** Translates a text of a trace. */
-export function translateText(text) {
+/** Translates a text of a trace into the page's language and the book's notation. */
+export function translateText(recorded) {
+  const text = indexFirst(recorded);
   if (!globalThis.BOOK_WORDS) return text;
   const whole = translated(text);
   const { form, values } = (whole === text && formOf(text)) || {};

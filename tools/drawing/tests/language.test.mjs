@@ -45,7 +45,7 @@ test("a transcript uses the translations, and English where one is missing", () 
     "一次投票",
     "lanes: 节点 1、节点 2",
     `1  ${LONG}`,
-    "2  节点 2 向节点 1 发送 MsgVote t3 1/11",
+    "2  节点 2 向节点 1 发送 MsgVote t3 11/t1",
     "3  节点 1: 提交到 12",
     "4  节点 1 restarts：跟随者，任期 3",
     "5  节点 1 calls follower",

@@ -4,6 +4,7 @@
 // The move from one position to a later one has two halves. First the messages that arrive travel
 // to their nodes. Then the nodes change, and the messages that they sent travel halfway.
 
+import { indexFirst } from "../../../drawing/texts.js";
 import { snapshotSlots } from "./animation/view.js";
 import { reach } from "./moment.js";
 
@@ -22,13 +23,11 @@ export class Notation {
   get legend() {
     const { run } = this;
     const isLive = "directives" in run; // a recording has no timers
-    const hasLabel = (form) => run.events.some(({ text }) => form.test(text));
     const marks = {
       term: true,
       committedTerm: true,
       unwritten: isLive || run.trace.cards?.some(({ unwritten }) => unwritten),
-      termAndIndex: isLive || hasLabel(/\d\/\d/),
-      indexAndTerm: !isLive && hasLabel(/\d\/t\d/),
+      indexAndTerm: isLive || run.events.some(({ text }) => /\d\/t\d/.test(indexFirst(text))),
       waiting: true,
       lost: true,
       timer: isLive,
@@ -79,7 +78,7 @@ export class Notation {
   }
 
   chip({ label }) {
-    return { kind: "ack", label };
+    return { kind: "ack", label: indexFirst(label) };
   }
 
   clients() {

@@ -53,7 +53,7 @@ test("messages are under way until they arrive or are lost", () => {
   assert.deepEqual(flights(run), ["", "", "2", "2,3", "2", "2", "", "", ""]);
   assert.deepEqual(
     { ...run.messages.get(2) },
-    { number: 2, from: "S1", to: "S2", label: "MsgApp 2/4", lane: "2", id: "m1", sent: 2 },
+    { number: 2, from: "S1", to: "S2", label: "MsgApp 4/t2", lane: "2", id: "m1", sent: 2 },
   );
 });
 

@@ -175,7 +175,6 @@ const MARKS = {
   term: () => [entry({ term: 2 }), _("entry of term 2")],
   committedTerm: () => [entry({ term: 2, isCommitted: true }), _("committed")],
   unwritten: () => [entry({ term: 2, isUnwritten: true }), _("not on disk yet")],
-  termAndIndex: () => [chip("ack", "2/11"), _("term/index")],
   indexAndTerm: () => [chip("ack", "4/t2"), _("index 4, term 2")],
   storedValue: () => [chip("entries", "abc"), _("stored")],
   committedValue: () => [chip("committed", "abc"), _("committed")],

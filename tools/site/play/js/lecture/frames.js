@@ -73,7 +73,7 @@ export class LectureFrames {
     }));
     const link = (a, b) => frame.link(a, b).replace("used", "");
     const hasCommits = nodes.some(({ log }) => log.some(({ isCommitted }) => isCommitted));
-    const key = _("✓ means that the node knows the entry is committed.");
+    const key = _("Underlined: the node knows the entry is committed.");
     const caption = this.shows("message") ? this.#nextMessage() : hasCommits ? key : "";
     return { ...frame, nodes, link, caption, messages: [], requests: [] };
   }
