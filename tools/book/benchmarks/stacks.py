@@ -25,7 +25,7 @@ KERNEL = "[kernel.kallsyms]"
 THREADS = {
     "Ready thread": r"server::Server::run\b|server::Driver::process",
     "apply thread": r"server::Server::runApplier|backend::Backend::apply",
-    "node thread": r"node::Node::run",
+    "event loop": r"node::Node::run",
     "I/O thread": r"grpc::Server::",
     "workers": r"raftnet::WorkerPool::",
     "proposer thread": r"etcdserver::WritePipeline::(?!add)",

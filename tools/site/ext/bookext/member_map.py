@@ -32,7 +32,7 @@ COMPONENTS = {
     "grpc": Component(N_("gRPC server"), N_("reads and writes sockets"), N_("I/O thread")),
     "workers": Component(N_("Worker pool"), N_("decodes and serves calls"), WORKERS),
     "propose": Component(N_("Propose, ReadIndex"), N_("waits for the result"), WORKERS),
-    "raft": Component(N_("Raft's event loop"), N_("elects and replicates"), N_("node thread")),
+    "raft": Component(N_("Raft's event loop"), N_("elects and replicates"), N_("its own thread")),
     "ready": Component(N_("Ready loop"), N_("saves and sends"), READY),
     "wal": Component(N_("WAL"), N_("entries and hard state"), READY),
     "snapshots": Component(N_("Snapshot files"), N_("replace old entries"), WRITER),
