@@ -14,7 +14,10 @@ const ARC_POINTS = 24;
 
 /** A committed entry is underlined. */
 function cell(x, y, width, height, isCommitted) {
-  const underline = el("path", "", { d: `M${num(x)} ${num(y + height + 3.5)}h${width}`, class: "commit" });
+  const underline = el("path", "", {
+    d: `M${num(x)} ${num(y + height + 3.5)}h${width}`,
+    class: "commit",
+  });
   return box(x, y, width, height, "f-blank f-ink") + (isCommitted ? underline : "");
 }
 

@@ -11,8 +11,8 @@ const SOLVED = JSON.stringify({
     "removed/from-the-book": { state: "passed" },
   },
 });
-const BOOK_ORDER = ["storage", "elections"]; // the neighbours of the chapter "majorities"
-const LEARN_ORDER = ["part-2", "elections"];
+const BOOK_ORDER = ["entries-and-messages", "storage"]; // the neighbours of the chapter "log"
+const LEARN_ORDER = ["part-2", "storage"];
 
 const store = (page, key, value) =>
   page.evaluate((item) => localStorage.setItem(...item), [key, value]);
@@ -55,11 +55,11 @@ async function checkRoutes(visit, { root }) {
     await page.locator(".ways").getByRole("link", { name: "Learn Raft" }).click();
     await page.waitForURL(/what-raft-is-for/);
     deepEqual(await neighbours(page), ["index", "store"]);
-    await go("chapters/majorities");
+    await go("chapters/log");
     deepEqual(await neighbours(page), LEARN_ORDER);
     match(await page.locator(".route-status").innerText(), /^Page \d+ of \d+$/);
-    await go("chapters/log");
-    deepEqual(await neighbours(page), ["entries-and-messages", "storage"]);
+    await go("chapters/entries-and-messages");
+    deepEqual(await neighbours(page), ["part-2", "log"]);
     match(await page.locator(".route-status").innerText(), /not on your route/);
     await go("docs/where-next");
     ok(await page.locator(".next-page").isHidden(), "the route continues after its last page");
@@ -73,7 +73,7 @@ async function checkRoutes(visit, { root }) {
     await page.waitForURL(/majorities/);
     deepEqual(await neighbours(page), ["life-of-a-put", "elections"]);
     await page.locator(".page-progress select").selectOption("");
-    deepEqual(await neighbours(page), BOOK_ORDER);
+    deepEqual(await neighbours(page), ["storage", "elections"]);
     ok(await page.locator(".onward").isVisible());
   });
 
@@ -91,7 +91,7 @@ async function checkRoutes(visit, { root }) {
         response: await route.fetch({ url: route.request().url().replace(moved, root) }),
       }),
     );
-    await page.goto(`${moved}chapters/majorities.html`);
+    await page.goto(`${moved}chapters/log.html`);
     await choose(page, "learn");
     await page.locator(".prev-page").click();
     await page.waitForURL(`${moved}docs/parts/part-2.html`);
@@ -165,17 +165,17 @@ async function checkProgress(visit, { axe }) {
 
   await visit("guide: two tabs keep each other's changes", async ({ page, context, go }) => {
     const other = await context.newPage();
-    await go("chapters/majorities");
-    await go("chapters/log", other);
+    await go("chapters/log");
+    await go("chapters/majorities", other);
     await toEnd(other);
     await choose(other, "learn");
-    await mark(page, "chapters/log").waitFor();
+    await mark(page, "chapters/majorities").waitFor();
     await page.locator(".prev-page[href$='part-2.html']").waitFor();
     await hide(other);
     await page.bringToFront();
     await toEnd(page);
-    await mark(other, "chapters/majorities").waitFor();
-    equal(await mark(other, "chapters/log").count(), 1);
+    await mark(other, "chapters/log").waitFor();
+    equal(await mark(other, "chapters/majorities").count(), 1);
   });
 
   await visit("guide: leaving a tab saves its position at once", async ({ page, go }) => {
@@ -204,7 +204,7 @@ async function checkStorageFailures(visit) {
       await go("index");
       ok(await page.locator(".resume").isHidden(), value);
     }
-    await go("chapters/majorities");
+    await go("chapters/log");
     deepEqual(await neighbours(page), BOOK_ORDER);
     await choose(page, "learn");
     deepEqual(await neighbours(page), LEARN_ORDER);
@@ -214,7 +214,7 @@ async function checkStorageFailures(visit) {
     const newer = '{"format":2,"route":"learn"}';
     await go("index");
     await store(page, READING, newer);
-    await go("chapters/majorities");
+    await go("chapters/log");
     deepEqual(await neighbours(page), BOOK_ORDER);
     equal(await stored(page, READING), newer);
   });
@@ -223,7 +223,7 @@ async function checkStorageFailures(visit) {
     await go("index");
     await page.locator(".ways").getByRole("link", { name: "Learn Raft" }).click();
     await page.waitForURL(/what-raft-is-for/);
-    await go("chapters/majorities");
+    await go("chapters/log");
     deepEqual(await neighbours(page), BOOK_ORDER);
     equal(await page.locator(".route-select:visible, .page-progress:visible").count(), 0);
   }
@@ -302,13 +302,13 @@ export async function checkGuide(tools) {
 
 export const checkSharedProgress = (tools) =>
   visitor(tools)("chinese: both editions share the progress", async ({ page, go }) => {
-    await go("chapters/majorities");
+    await go("chapters/log");
     await choose(page, "learn");
     await readUpTo(page, "the-problem");
     await go("zh/index");
     match(await page.locator(".resume a").innerText(), /^[^›]*\p{Script=Han}[^›]*$/u);
     await page.locator(".resume a").click();
-    await page.waitForURL(/zh\/chapters\/majorities\.html#the-problem$/);
+    await page.waitForURL(/zh\/chapters\/log\.html#the-problem$/);
     await page.locator(".prev-page").click();
     await page.waitForURL(/zh\/docs\/parts\/part-2\.html$/);
     await go("zh/chapters/log");

@@ -1,5 +1,5 @@
 // Tests the choice "Write it yourself" in the book's chapters.
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { unfold } from "./axe.mjs";
 import { hands, solved } from "./code_hands.mjs";
 import { hasProduct } from "./manifest.mjs";
@@ -60,6 +60,30 @@ export async function checkWriteIt({ axe, ...tools }) {
     };
     await visit(`${slug} shows its answer only on paper`, body, PHONE);
   }
+
+  await visit("the only switch links to the exercise", async ({ page, go }) => {
+    await go(CHAPTER);
+    await page.getByLabel("Write it yourself").check();
+    await page.locator(".write-it-switch").getByRole("link", { name: "spreadCommit" }).click();
+    await isInWindow(page, `#${ANCHOR}`);
+  });
+
+  await visit("an exercise that runs in the page folds its commands", async ({ page, go }) => {
+    await go("chapters/log");
+    equal(await page.locator(".exercise:has(.alive) > .highlight-console").count(), 0);
+    const exercise = page.locator("#exercise-three-cursors"); // needs no compiler
+    doesNotMatch(await exercise.innerText(), /book start/);
+    await exercise.getByText("Solve it in a terminal").click();
+    match(await exercise.innerText(), /book start/);
+  });
+
+  await visit("a chapter without a Fill says so while the choice is on", async ({ page, go }) => {
+    await go("chapters/changing-the-members");
+    equal(await page.locator(SWITCH).count(), 0);
+    await turnOn(page);
+    await page.reload();
+    match(await page.locator(".write-it-switch").innerText(), /nothing to write/);
+  });
 
   await visit("the answer is closed while the page is parsed", async ({ page, go }) => {
     await turnOn(page);

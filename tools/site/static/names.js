@@ -38,7 +38,7 @@
   function isWithheld({ id, href }) {
     if (href.startsWith("#")) return Boolean(document.querySelector(`[data-withholds="${id}"]`));
     const { attempt, solved } = globalThis.BOOK_PROGRESS;
-    // A page without a Fill exercise does not load guide/write_it.js, which sets the attribute.
+    // Only chapters load guide/write_it.js, which sets the attribute.
     const isOn =
       document.documentElement.hasAttribute("data-write-it") ||
       attempt(() => localStorage.getItem("raft-step-by-step.write-it")) === "on";

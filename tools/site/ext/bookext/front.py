@@ -1,4 +1,4 @@
-"""The front page's own pieces: the stage with three nodes, the floor plan of six parts, the doors.
+"""The front page's own pieces: the stage with three nodes, and the floor plan of six parts.
 
 tools/site/play/js/front draws the stage. Here it draws the first frame of the committed recording,
 which readers see until the scripts have loaded, or if JavaScript is disabled.
@@ -11,7 +11,6 @@ from pathlib import Path
 from typing import Any
 
 from docutils import nodes
-from docutils.parsers.rst import directives
 from docutils.statemachine import StringList
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
@@ -19,7 +18,7 @@ from sphinx.util.docutils import SphinxDirective
 from book.scenes import drawing
 from bookext import play
 from bookext.directives import Boxed, Scene
-from bookext.nodes import make, own, raw, words
+from bookext.nodes import make, own, raw
 from bookext.routes import part_page
 from weave.pages.words import N_, _, text
 from weave.story import STORY, load
@@ -122,20 +121,6 @@ class BugHunt(Scene):
         return play.element(self.env.srcdir, self.arguments[0], scene.threads, view, has_bugs=True)
 
 
-class Door(Boxed):
-    """One of the ways in: a title, what is behind it, where it leads."""
-
-    required_arguments, optional_arguments = 1, 0
-    option_spec = {"to": directives.unchanged_required, "label": directives.unchanged_required}
-
-    def run(self):
-        if "to" not in self.options:
-            raise self.error("door has no target — add :to: with a page")
-        link = f":doc:`{self.options.get('label', self.arguments[0])} <{self.options['to']}>`"
-        go = make("p", *words(self.state, link, self.lineno), class_="door-link")
-        return [make("section", make("h3", *self.title()), *self.body(), go, class_="way-in")]
-
-
 class Block(Boxed):
     """Content in one <div> with a class: `.. block:: pitch`."""
 
@@ -187,6 +172,5 @@ def setup(app):
     app.add_directive("story-tree", StoryTree)
     app.add_directive("part-chapters", PartChapters)
     app.add_directive("bug-hunt", BugHunt)
-    app.add_directive("door", Door)
     app.add_directive("block", Block)
     app.connect("html-page-context", page)

@@ -5,25 +5,16 @@ from sphinx.util.docutils import SphinxDirective
 
 from bookext.nodes import own, words
 from weave import story
-from weave.errors import WeaveError
 from weave.pages import rst, times
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
 
 class ReadingPath(SphinxDirective):
-    """Lists the chapters that the argument names, or all chapters if there is no argument."""
-
-    optional_arguments = 1
-    final_argument_whitespace = True
+    """Lists all chapters."""
 
     def run(self):
-        book = story.load()
-        named = self.arguments[0].split() if self.arguments else [c.slug for c in book.chapters]
-        try:
-            chapters = [book.chapter(slug) for slug in named]
-        except WeaveError as error:
-            raise self.error(f"{error.message} — {error.mend}") from None
+        chapters = story.load().chapters
         openings = [self.opening(chapter) for chapter in chapters]
         rows = [
             [
@@ -37,13 +28,7 @@ class ReadingPath(SphinxDirective):
             ]
             for chapter, options in zip(chapters, openings)
         ]
-        found = [base.table([_("Page"), _("To read"), _("Prerequisites")], rows, "reading-path")]
-        if self.arguments:
-            minutes = sum(options["read"] for options in openings)
-            found.append(
-                nodes.paragraph("", _("The total reading time is {count} minutes.", count=minutes))
-            )
-        return found
+        return [base.table([_("Page"), _("To read"), _("Prerequisites")], rows, "reading-path")]
 
     def opening(self, chapter):
         history = base.history()

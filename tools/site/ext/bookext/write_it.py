@@ -1,4 +1,4 @@
-"""Prepares a chapter with Fill exercises for the choice "Write it yourself".
+"""Prepares a chapter for the choice "Write it yourself".
 
 The marks, the links and the JSON for static/guide/write_it.js go into the page's HTML, not into its
 doctree, so that the slides and the search do not get them.
@@ -84,7 +84,11 @@ def add_to_page(
 ) -> None:
     chapter, history = base.chapter_of(page), base.history()
     text, tag, exercises = context.get("body", "").partition(EXERCISE)
-    if chapter is None or "k-fill" not in exercises or app.config.weave_withheld is not None:
+    if chapter is None or app.config.weave_withheld is not None:
+        return
+    app.add_css_file("guide/write_it.css", priority=900)
+    if "k-fill" not in exercises:
+        context["fills"] = "{}"  # the script then says that there is nothing to write
         return
     found = (model.load(file.parent) for file in exercise_files.for_chapter(history.story, chapter))
     answers = [Answer(exercise, history) for exercise in found if exercise.kind == "fill"]
@@ -97,12 +101,12 @@ def add_to_page(
         text = mark_attempts(text, answer, attempts.of_chapter(history, chapter.slug))
         fills[answer.exercise.id] = {
             "anchor": answer.task.anchor,
+            "names": [symbol.name for symbol in answer.symbols],
             "stage": answer.stage.name,
             "files": answer.files,
             "twins": twins,
         }
     context.update(body=text + tag + exercises, fills=json.dumps(fills))
-    app.add_css_file("guide/write_it.css", priority=900)
 
 
 def setup(app: Sphinx) -> None:

@@ -23,6 +23,11 @@ def test_a_route_visits_existing_pages_once_and_chapters_in_order(route):
     assert [page for page in route.pages if page.startswith("chapters/")] == in_order
 
 
+def test_learn_raft_skips_nothing_between_the_log_and_ready():
+    slugs = [chapter.slug for chapter in STORY.chapters]
+    assert set(slugs[slugs.index("log") : slugs.index("ready")]) <= set(LEARN)
+
+
 @pytest.mark.parametrize("slug", LEARN)
 def test_a_chapter_of_learn_raft_recalls_the_tutorial_and_summarizes_what_the_route_skips(slug):
     page = (story.ROOT / f"chapters/{slug}.rst").read_text("utf-8")

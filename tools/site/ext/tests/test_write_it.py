@@ -26,6 +26,10 @@ CHAPTER = """
 The front door
 ==============
 
+.. rst-class:: chapter-number
+
+5
+
 .. etcd-source:: node.stepWithWaitOption node.go#L9-L12
 
    Notice the mailbox.

@@ -14,7 +14,7 @@
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const all = (selector, parent = document) => [...parent.querySelectorAll(selector)];
   const root = document.documentElement;
-  const fills = JSON.parse(document.currentScript.dataset.fills); // {anchor, stage, files, twins}
+  const fills = JSON.parse(document.currentScript.dataset.fills); // by ID; see write_it.py
   const pressed = new Set(attempt(() => sessionStorage.getItem(PRESSED).split(" ")));
   const sourceLinks = new Map(); // {href, ids} for each name that links into a file with answers
   let unsaved = null; // the choice, if the browser refuses to store it
@@ -190,16 +190,26 @@
     update();
   }
 
+  /** Adds the checkbox, followed by the functions to write, which link to their exercises. */
+  function addSwitch() {
+    const box = make("input", { type: "checkbox", autocomplete: "off", onchange: toggle });
+    const title = _("Puts each Fill exercise in place of its answer, in every chapter");
+    const label = make("label", { title }, box, _("Write it yourself:"));
+    const links = Object.values(fills).map(({ anchor, names }) =>
+      make("a", { href: `#${anchor}` }, names.join(", ")),
+    );
+    const tasks = links.length ? links : [_("nothing to write in this chapter")];
+    const line = make("span", { className: "write-it-switch" }, label, ...tasks);
+    document.querySelector(".chapter-number").append(line);
+  }
+
   function start() {
     for (const [id, fill] of Object.entries(fills)) prepare(id, fill);
     findSourceLinks();
-    for (const label of all(".write-it-switch"))
-      document.querySelector(".chapter-number")?.append(label.cloneNode(true));
-    for (const box of all(".write-it-switch input")) box.addEventListener("change", toggle);
+    if (Object.keys(fills).length || isOn()) addSwitch();
     watch(updateInPlace);
   }
 
-  root.classList.add("has-write-it");
   root.toggleAttribute("data-write-it", isOn());
   // This event follows the parsing, and precedes the deferred scripts, which look for the notices.
   document.addEventListener("readystatechange", start, { once: true });

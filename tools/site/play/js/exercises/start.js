@@ -40,6 +40,7 @@ async function compilerPanel(place, card) {
 
 class RaftExercise extends HTMLElement {
   #hasStarted = false;
+  #commands;
 
   connectedCallback() {
     if (this.#hasStarted) return; // "Write it yourself" has moved the exercise
@@ -58,11 +59,20 @@ class RaftExercise extends HTMLElement {
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);
     else if (location.protocol === "file:") this.#hasNoServer();
     else new Offer(this, card, () => compilerPanel(this, card));
+    if (!this.querySelector(".ex-unserved")) this.#foldCommands();
     this.classList.add("alive");
     isUnavailable(exercise).then((unavailable) => {
       if (unavailable)
         this.#refer(_("This copy of the book cannot grade this exercise in the page."), exercise);
     });
+  }
+
+  /** The commands for the terminal stay open only if the exercise cannot be solved in the page. */
+  #foldCommands() {
+    const summary = make("summary", {}, _("Solve it in a terminal"));
+    const parts = this.parentElement.querySelectorAll(":scope > :is(.highlight-console, .b-where)");
+    this.#commands = make("details", { class: "fold" }, summary, ...parts);
+    this.after(this.#commands);
   }
 
   async #openStep(exercise) {
@@ -92,6 +102,7 @@ class RaftExercise extends HTMLElement {
   #refer(reason, exercise) {
     const words = make("p", { class: "ex-small" }, joinSentences(reason, inTheTerminal(exercise)));
     this.replaceChildren(this.querySelector("script"), words);
+    if (this.#commands) this.#commands.open = true;
     this.classList.add("alive");
   }
 }
