@@ -86,3 +86,118 @@ TEST(Change, WithAnUnknownTransitionIsAnError) {
 
 }  // namespace
 }  // namespace raft::test
+
+// Tests added in release 1.5.0.
+namespace {
+
+using namespace raft;
+using namespace raft::test;
+using confchange::Changer;
+using confchange::Changes;
+using Outcome = base::Result<confchange::Members>;
+
+// Calls Raft::changed for any configuration, in the same way as changeThreeVoters.
+Outcome outcomeOf(const Changer& changer, const raftpb::ConfChangeV2& change);
+
+template <auto changed>
+struct CallWithChanger {
+  friend Outcome outcomeOf(const Changer& changer, const raftpb::ConfChangeV2& change) {
+    return changed(changer, change);
+  }
+};
+template struct CallWithChanger<&Raft::changed>;
+
+std::string inWords(const Outcome& outcome) {
+  return outcome ? toString(outcome->config) : std::string(outcome.error().message());
+}
+
+// Returns a changer for the voters 1 to `count`.
+Changer withVoters(NodeId count) {
+  Changer changer{{}, 1, tracker::Inflights(1)};
+  for (NodeId id = 1; id <= count; ++id) changer.members = *changer.simple({voter(id)});
+  return changer;
+}
+
+Changer inJointConfiguration(bool autoLeave) {
+  Changer changer = withVoters(3);
+  changer.members = *changer.enterJoint(autoLeave, {gone(3)});
+  return changer;
+}
+
+TEST(Change, DoesNotDependOnTheEffectOfItsOperations) {
+  const struct {
+    NodeId voters;
+    ConfChangeTransition transition;
+    Changes changes;
+    const char* expected;
+  } cases[] = {
+      {1, kAuto, {voter(2)}, "(1 2)"},
+      {2, kAuto, {gone(1)}, "(2)"},
+      {2, kAuto, {voter(2)}, "(1 2)"},
+      {2, kAuto, {voter(kNone)}, "(1 2)"},
+      {2, kAuto, {learner(3)}, "(1 2) learners=(3)"},
+      {4, kAuto, {learner(4)}, "(1 2 3) learners=(4)"},
+      {2, kAuto, {voter(3), voter(3)}, "(1 2 3)&&(1 2) autoleave"},
+      {2, kAuto, {voter(3), gone(3)}, "(1 2)&&(1 2) autoleave"},
+      {2, kAuto, {voter(3), voter(kNone)}, "(1 2 3)&&(1 2) autoleave"},
+      {2, kAuto, {voter(3), learner(4)}, "(1 2 3)&&(1 2) learners=(4) autoleave"},
+      {1, kAuto, {voter(2), voter(3), voter(4)}, "(1 2 3 4)&&(1) autoleave"},
+      {2, kImplicit, {}, "(1 2)&&(1 2) autoleave"},
+      {2, kImplicit, {learner(3)}, "(1 2)&&(1 2) learners=(3) autoleave"},
+      {2, kImplicit, {voter(3), gone(1)}, "(2 3)&&(1 2) autoleave"},
+      {2, kExplicit, {}, "(1 2)&&(1 2)"},
+      {2, kExplicit, {voter(3)}, "(1 2 3)&&(1 2)"},
+  };
+  for (const auto& c : cases) {
+    ASSERT_EQ(inWords(outcomeOf(withVoters(c.voters), {c.transition, c.changes})),
+              base::text("voters=", c.expected))
+        << "wrong step for " << name(c.transition) << " with " << c.changes.size()
+        << " operation(s)";
+  }
+}
+
+TEST(Change, ReturnsTheErrorOfAnImpossibleStep) {
+  const Changer one = withVoters(1);
+  ASSERT_EQ(inWords(outcomeOf(one, {})), inWords(one.leaveJoint()))
+      << "there is no joint configuration to leave: return the changer's error";
+  for (const auto transition : {kAuto, kImplicit, kExplicit}) {
+    ASSERT_EQ(inWords(outcomeOf(one, {transition, {gone(1)}})),
+              inWords(one.simple({gone(1)})))
+        << "the last voter cannot be removed: return the changer's error";
+  }
+}
+
+TEST(Change, InAJointConfigurationCanOnlyLeaveIt) {
+  for (const bool autoLeave : {false, true}) {
+    const Changer joint = inJointConfiguration(autoLeave);
+    ASSERT_EQ(inWords(outcomeOf(joint, {})), "voters=(1 2)")
+        << "an empty change must leave a joint configuration, with or without autoLeave";
+    ASSERT_EQ(inWords(outcomeOf(joint, {kAuto, {voter(4)}})),
+              inWords(joint.simple({voter(4)})))
+        << "the configuration is already joint: return the changer's error";
+    for (const raftpb::ConfChangeV2& change : {raftpb::ConfChangeV2{kImplicit},
+                                               {kExplicit},
+                                               {kExplicit, {voter(4)}},
+                                               {kAuto, {voter(4), voter(5)}}}) {
+      ASSERT_EQ(inWords(outcomeOf(joint, change)), inWords(joint.enterJoint(true, {})))
+          << "the configuration is already joint: return the changer's error for "
+          << name(change.transition);
+    }
+  }
+}
+
+TEST(Change, WithAnyUnknownTransitionIsAnError) {
+  for (const Changer& changer : {withVoters(3), inJointConfiguration(true)}) {
+    for (const int unknown : {-1, 3, 256}) {
+      for (const Changes& changes : {Changes(), {voter(4)}, {voter(4), voter(5)}}) {
+        const auto result =
+            outcomeOf(changer, {static_cast<ConfChangeTransition>(unknown), changes});
+        ASSERT_TRUE(!result && result.error() == base::Errc::UnexpectedConfType)
+            << "transition " << unknown << " with " << changes.size()
+            << " operation(s) must return UnexpectedConfType, not " << inWords(result);
+      }
+    }
+  }
+}
+
+}  // namespace

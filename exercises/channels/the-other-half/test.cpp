@@ -125,3 +125,78 @@ EXPLORE(TheOtherHalf, MovesTheValueOfAParkedSender) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+#include <deque>
+
+namespace {
+
+TEST(TheOtherHalf, EachCallTakesOneValueAndReleasesOneSender) {
+  for (int capacity = 0; capacity <= 3; ++capacity) {
+    Core<int> core(static_cast<std::size_t>(capacity), "");
+    for (int count = 1; count <= capacity + 3; ++count) {
+      std::deque<ParkedSender> senders;
+      for (int n = 0; n < count; ++n) {
+        if (int value = n; !core.trySend(value)) senders.emplace_back(core, n);
+      }
+      for (int n = 0; n < count; ++n) {
+        const auto when = testing::Message() << "receive " << n + 1 << " of " << count
+                                             << " with capacity " << capacity << ": ";
+        ASSERT_EQ(take(core), n)
+            << when << "values must arrive in the order of the sends";
+        for (const ParkedSender& sender : senders) {
+          const bool isDone = sender.offered <= n + capacity;
+          ASSERT_TRUE(sender.note.delivered == isDone && sender.note.queued != isDone)
+              << when
+              << "the first parked sender must finish, and the others stay queued";
+        }
+      }
+      std::optional<int> value;
+      ASSERT_FALSE(core.tryRecv(value) || value) << "the channel is open and empty again";
+    }
+    core.close();
+    ASSERT_EQ(take(core), std::nullopt)
+        << "the channel of capacity " << capacity << " is closed and empty";
+  }
+}
+
+TEST(TheOtherHalf, LeavesAParkedReceiverAlone) {
+  for (const std::size_t capacity : {0U, 1U}) {
+    Core<int> core(capacity, "");
+    Parking parking;
+    std::optional<int> slot, value;
+    Waiter note{.parking = &parking, .slot = &slot};
+    core.receivers.push(note);
+    EXPECT_FALSE(core.tryRecv(value)) << "a parked receiver has no value to offer";
+    EXPECT_TRUE(note.queued) << "the other receiver must stay parked";
+  }
+}
+
+struct CopyDetector {
+  CopyDetector() = default;
+  CopyDetector(const CopyDetector&) : isCopy(true) {}
+  CopyDetector(CopyDetector&&) = default;
+  CopyDetector& operator=(CopyDetector other) noexcept {
+    isCopy = other.isCopy;
+    return *this;
+  }
+  bool isCopy = false;
+};
+
+TEST(TheOtherHalf, NeverCopiesAValue) {
+  for (const std::size_t capacity : {0U, 1U}) {
+    Core<CopyDetector> core(capacity, "");
+    if (capacity > 0) core.buffer.push({});
+    CopyDetector offered;
+    Parking parking;
+    Waiter note{.parking = &parking, .slot = &offered};
+    core.senders.push(note);
+    for (std::size_t n = 0; n <= capacity; ++n) {
+      std::optional<CopyDetector> value;
+      ASSERT_TRUE(core.tryRecv(value) && value) << "a value is available";
+      ASSERT_FALSE(value->isCopy) << "move the value: some types cannot be copied";
+    }
+  }
+}
+
+}  // namespace

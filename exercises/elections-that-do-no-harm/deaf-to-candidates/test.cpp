@@ -85,3 +85,72 @@ TEST(Leader, IsNotDeposedDuringItsLease) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Steps `history` on node 1, and then sends it vote requests after various numbers of
+// ticks. With checkQuorum, the node must ignore them for `timeouts` election timeouts.
+void checkLease(const std::vector<Message>& history, int timeouts, Config config = {},
+                const std::vector<NodeId>& voters = {1, 2, 3},
+                const std::vector<NodeId>& learners = {}) {
+  const Message requests[] = {
+      {.type = MessageType::MsgVote, .from = 2, .term = 2, .logTerm = 1, .index = 9},
+      {.type = MessageType::MsgVote, .from = 3, .term = 9},
+      {.type = MessageType::MsgPreVote, .from = 2, .term = 9, .logTerm = 8, .index = 9},
+      {.type = MessageType::MsgPreVote, .from = 7, .term = 2},
+  };
+  config.id = 1;
+  for (const bool checkQuorum : {true, false}) {
+    for (const int timeout : {4, 15}) {
+      config.checkQuorum = checkQuorum;
+      config.electionTick = timeout;
+      for (const int ticks : {0, 1, timeout - 1, timeout, timeout + 1}) {
+        for (const Message& request : requests) {
+          Machine node(config, test::diskOf(voters, learners));
+          for (const Message& m : history) {
+            step(node, m);
+            node.write();
+          }
+          node.raft.setRandomizedElectionTimeout(2 * timeout - 1);
+          for (int tick = 0; tick < ticks; ++tick) node.raft.tick();
+          node.write();
+          step(node, request);
+          const bool mustIgnore = checkQuorum && ticks < timeouts * timeout;
+          ASSERT_EQ(node.write().empty(), mustIgnore)
+              << "the node must " << (mustIgnore ? "ignore" : "respond to") << " a "
+              << name(request.type) << " from node " << request.from << " after " << ticks
+              << " ticks, with electionTick " << timeout << " and checkQuorum "
+              << (checkQuorum ? "on" : "off");
+        }
+      }
+    }
+  }
+}
+
+TEST(Lease, OfAFollowerLastsOneElectionTimeout) {
+  checkLease({heartbeat(2, 1, 1)}, 1, {.preVote = true});
+  checkLease({voteRequest(3, 1, 1, {.term = 1, .index = 1}), heartbeat(2, 1, 1)}, 1);
+}
+
+TEST(Lease, OfAFollowerWithoutAVoteLastsAsLong) {
+  checkLease({heartbeat(2, 1, 1)}, 1, {}, {2, 3}, {1});
+}
+
+TEST(Lease, OfALeaderLastsWhileItLeads) {
+  const Message response{.type = MessageType::MsgHeartbeatResp, .from = 2, .term = 1};
+  checkLease({test::hup(1), test::voteAnswer(2, 1, 1, true), response}, 2);
+  checkLease({test::hup(1)}, 2, {.preVote = true}, {1});
+}
+
+TEST(Lease, DoesNotApplyToAFollowerThatKnowsNoLeader) {
+  checkLease({voteRequest(3, 1, 1)}, 0);
+  checkLease({voteRequest(3, 1, 1, {.term = 1, .index = 1})}, 0);
+}
+
+TEST(Lease, DoesNotApplyToACandidateOrAPreCandidate) {
+  checkLease({test::hup(1)}, 0);
+  checkLease({heartbeat(2, 1, 1), test::hup(1)}, 0, {.preVote = true});
+}
+
+}  // namespace

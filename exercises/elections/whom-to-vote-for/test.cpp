@@ -104,3 +104,67 @@ TEST(Cluster, OfThreeElectsOneLeader) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(Voter, ChangesOnlyItsVoteAndItsTimerAndOnlyIfItGrants) {
+  const struct {
+    NodeId vote, lead, candidate;
+    bool isBehind, grants;
+    const char* why;
+  } cases[] = {
+      {kNone, kNone, 2, false, true, "the first request"},
+      {kNone, kNone, 9, false, true,
+       "the first request, from a node that has just joined"},
+      {kNone, kNone, 2, true, false, "a candidate whose log is behind"},
+      {2, kNone, 2, false, true, "a repeated request"},
+      {2, 2, 2, false, true, "a repeated request from the winner"},
+      {2, 3, 2, false, true, "a repeated request from the loser"},
+      {3, kNone, 2, false, false, "a second candidate"},
+      {3, kNone, 2, true, false, "a second candidate whose log is behind"},
+      {1, kNone, 2, false, false, "a request after the voter has voted for itself"},
+      {3, 2, 2, false, false, "a request from the leader, after a vote for another node"},
+      {kNone, 3, 2, false, false, "the first request, when the leader is known"},
+      {kNone, 2, 2, false, false, "the first request, from the known leader"},
+  };
+  for (const auto& c : cases) {
+    Machine p = machineOf(1, {1, 2, 3}, {1}, {.term = 3, .vote = c.vote});
+    if (c.lead != kNone) step(p, heartbeat(c.lead, 1, 3));
+    p.write();
+    for (int tick = 0; tick < 4; ++tick) p.raft.tick();
+
+    step(p, voteRequest(c.candidate, 1, 3,
+                        c.isBehind ? EntryId() : EntryId{.term = 2, .index = 5}));
+    const auto sent = p.write();
+    ASSERT_TRUE(sent.size() == 1 && sent[0].type == raftpb::MessageType::MsgVoteResp &&
+                sent[0].to == c.candidate)
+        << c.why << " needs exactly one MsgVoteResp";
+    ASSERT_EQ(!sent[0].reject, c.grants) << "wrong response to " << c.why;
+    ASSERT_EQ(p.raft.vote(), c.grants ? c.candidate : c.vote)
+        << "wrong vote_ after " << c.why;
+    ASSERT_EQ(p.raft.lead(), c.lead) << c.why << " must not change the known leader";
+    ASSERT_EQ(p.raft.term(), 3u) << c.why << " must not change the term";
+
+    p.raft.setRandomizedElectionTimeout(10);
+    int ticks = 0;
+    for (; ticks < 20 && p.raft.term() == 3; ++ticks) p.raft.tick();
+    ASSERT_EQ(ticks, c.grants ? 10 : 6)
+        << c.why << (c.grants ? " must" : " must not") << " restart the election timer";
+  }
+}
+
+TEST(Voter, RejectsARivalWhileItIsACandidateOrTheLeader) {
+  for (const auto role : {StateType::StateCandidate, StateType::StateLeader}) {
+    Machine p = machineOf(1, {1, 2, 3});
+    test::become(p, role);
+    ASSERT_TRUE(answerTo(p, voteRequest(2, 1, 1, {.term = 1, .index = 5})).reject)
+        << "node 1 has voted for itself, so it must send a rejection";
+    ASSERT_EQ(p.raft.state(), role) << "a rejection must not change the role";
+    ASSERT_EQ(p.raft.vote(), 1u) << "a rejection must not change the vote";
+    answerTo(p, voteRequest(2, 1, 2, {.term = 1, .index = 5}));
+    ASSERT_EQ(p.raft.vote(), 2u) << "the next term has its own vote";
+  }
+}
+
+}  // namespace

@@ -76,3 +76,51 @@ TEST(Varint, IsWhatAMessageIsMadeOf) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(Varint, MayBePaddedToTenBytes) {
+  for (std::size_t length = 2; length <= 10; ++length) {
+    const std::string bytes =
+        "\x85" + std::string(length - 2, '\x80') + "\x00\x07"s + std::string(250, '\xff');
+    Reader in(bytes);
+    ASSERT_EQ(in.varint(), 5u) << "5, padded with zero bits to " << length
+                               << " bytes, is valid";
+    ASSERT_EQ(in.varint(), 7u) << "remove exactly the varint's " << length << " bytes";
+    ASSERT_FALSE(in.error()) << "both varints are valid";
+  }
+}
+
+TEST(Varint, ThatIsCutShortReturnsZeroAndStopsTheReader) {
+  const std::string bytes = written(kMax);
+  for (std::size_t length = 0; length < 10; ++length) {
+    Reader in(std::string_view(bytes).substr(0, length));
+    ASSERT_EQ(in.varint(), 0u)
+        << "the input ends too early, so return 0, not a partial value";
+    ASSERT_EQ(in.error(), Errc::UnexpectedEof)
+        << "the input ends after " << length << " of ten bytes";
+    ASSERT_FALSE(in.more()) << "fail() must stop the reader";
+  }
+}
+
+TEST(Varint, ThatOverflowsReturnsZeroAndStopsTheReader) {
+  for (int tenth = 2; tenth <= 255; ++tenth) {
+    for (const std::string& rest : {""s, "\x00\x07"s, "\x01"s, "\x80\x80\x00"s}) {
+      const std::string bytes = std::string(9, '\xff') + static_cast<char>(tenth) + rest;
+      Reader in(bytes);
+      ASSERT_EQ(in.varint(), 0u)
+          << "a tenth byte of " << tenth << " is an error: return 0";
+      const base::Error error = in.error();
+      const bool isAlsoCutShort = tenth >= 128 && rest.empty();
+      ASSERT_TRUE(error == Errc::IntegerOverflow ||
+                  (isAlsoCutShort && error == Errc::UnexpectedEof))
+          << "a tenth byte of " << tenth << " must fail with IntegerOverflow";
+      ASSERT_FALSE(in.more()) << "fail() must stop the reader";
+      ASSERT_EQ(in.varint(), 0u) << "a stopped reader has no input left";
+      ASSERT_EQ(in.error(), error) << "use fail(), which keeps the first error";
+    }
+  }
+}
+
+}  // namespace

@@ -69,3 +69,45 @@ TEST(NextSchedule, GrowsTheTableOfKnownStates) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(NextSchedule, ChargesOnePreemptionForAnyChoiceThatIsNotFree) {
+  constexpr explore::Decision kOneFree = {.ways = 3, .expected = 1};
+  constexpr explore::Decision kTwoFree = {.ways = 4, .expected = 2};
+  ASSERT_EQ(schedules({kOneFree, kOneFree}, 1), "00 01 02 10 20")
+      << "choices 1 and 2 each cost one preemption";
+  ASSERT_EQ(schedules({kOneFree, kOneFree}, 0), "00")
+      << "a bound of 0 allows no preemption";
+  ASSERT_EQ(schedules({kTwoFree}, 0), "0 1") << "two of the four choices are free";
+  ASSERT_EQ(schedules({kTwoFree, kTwoFree}, 1), "00 01 02 03 10 11 12 13 20 21 30 31")
+      << "choices 0 and 1 are free, even after the last preemption is spent";
+  ASSERT_EQ(schedules({kRunning, kBlocked, kRunning}, 2),
+            "000 001 010 011 020 021 100 101 110 111 120 121")
+      << "a run must count each earlier preemption once";
+  ASSERT_EQ(schedules({kRunning, {.ways = 1, .expected = 1}, kRunning}, 9),
+            "000 001 100 101")
+      << "a step has only `ways` choices, however many preemptions are left";
+}
+
+TEST(NextSchedule, ForgetsTheStepsAfterTheChangedStep) {
+  explore::DepthFirst search(1);
+  std::uint64_t states = 0;
+  const auto choose = [&](int ways, std::uint64_t state) {
+    return search.choose({.ways = ways, .expected = ways, .past = state << 8U});
+  };
+  for (const int ways : {3, 1, 1}) choose(ways, ++states);
+  for (const int choice : {1, 2}) {
+    ASSERT_TRUE(search.next()) << "choice " << choice << " of the first step is untried";
+    ASSERT_EQ(search.choices(), std::vector{choice})
+        << "the path must end at the changed step, because other decisions may follow "
+           "now";
+    ASSERT_EQ(choose(3, 1), choice) << "each run starts at the first step";
+    choose(2, states);  // a known state, so the run is abandoned
+  }
+  ASSERT_FALSE(search.next()) << "all schedules have been tried";
+  EXPECT_FALSE(search.next()) << "a finished search must not start again";
+}
+
+}  // namespace

@@ -124,3 +124,83 @@ EXPLORE_F(OneAnswer, ADeadlineIsNotReportedAsACancellation) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Makes a call that the event loop never receives, and ends it in each of three ways.
+void checkErrorsBeforeTheHandOff(MessageType type, bool wait) {
+  for (const Errc why : {Errc::Canceled, Errc::DeadlineExceeded, Errc::Stopped}) {
+    node::test::AtTheDoors at;
+    const auto [ctx, cancel] = why == Errc::DeadlineExceeded
+                                   ? csp::withTimeout(at.forever, std::chrono::seconds(1))
+                                   : csp::withCancel(at.forever);
+    Message m = node::test::proposal("a");
+    m.type = type;
+    const auto answer = wait ? at.propose(ctx) : at.step(ctx, m);
+    csp::soon([&, &ctx = ctx] {
+      return at.doors.propc.waitingSenders() + at.doors.recvc.waitingSenders() > 0 ||
+             ctx.err();
+    });
+    if (why == Errc::Canceled) cancel();
+    if (why == Errc::Stopped) at.doors.done.close();
+    ASSERT_TRUE(answer.hasCome())
+        << "the call still waits for the event loop, but must return: " << words(why);
+    ASSERT_EQ(words(answer.get()), words(why))
+        << "the event loop never received the message, and the call must say why";
+  }
+}
+
+EXPLORE(BeforeTheHandOff, AProposalWithWaitReturnsEachError) {
+  checkErrorsBeforeTheHandOff(MessageType::MsgProp, true);
+}
+
+EXPLORE(BeforeTheHandOff, AProposalWithoutWaitReturnsEachError) {
+  checkErrorsBeforeTheHandOff(MessageType::MsgProp, false);
+}
+
+EXPLORE(BeforeTheHandOff, AnotherMessageReturnsEachError) {
+  checkErrorsBeforeTheHandOff(MessageType::MsgApp, false);
+}
+
+EXPLORE_F(OneAnswer, AnotherMessageStillGoesToRecvc) {
+  const auto answer = step(forever, {.type = MessageType::MsgApp});
+  ASSERT_TRUE(csp::select(recv(doors.recvc, [] { return true; }),
+                          recv(doors.propc, [] { return false; })))
+      << "only proposals go to propc";
+  ASSERT_TRUE(returned(answer)) << "a message that is not a proposal has no verdict";
+  EXPECT_EQ(words(answer.get()), "nil") << "the event loop has received the message";
+}
+
+EXPLORE_F(OneAnswer, WithoutWaitTheHandOffDecidesTheResult) {
+  const auto [ctx, cancel] = csp::withCancel(forever);
+  const auto answer = step(ctx, node::test::proposal("a"));
+  const Proposal taken = *doors.propc.recv();
+  ASSERT_TRUE(taken.message.entries.size() == 1 && taken.message.entries[0].data == "a")
+      << "the proposal has lost its entry";
+  cancel();
+  doors.done.close();
+  ASSERT_TRUE(returned(answer)) << "step must return at the hand-off";
+  EXPECT_EQ(words(answer.get()), "nil")
+      << "the event loop received the proposal before the context ended";
+}
+
+EXPLORE_F(OneAnswer, EachProposerGetsItsOwnVerdict) {
+  const auto first = propose(forever, "a");
+  const Proposal a = *doors.propc.recv();
+  ASSERT_TRUE(a.message.entries.size() == 1 && a.message.entries[0].data == "a")
+      << "the proposal has lost its entry";
+  const auto second = propose(forever, "b");
+  const Proposal b = *doors.propc.recv();
+  ASSERT_TRUE(a.result && b.result && a.result != b.result)
+      << "each proposal needs its own result channel";
+  b.result.send(Errc::Canceled);
+  ASSERT_TRUE(returned(second)) << "the second proposer has a verdict, and still waits";
+  EXPECT_EQ(words(second.get()), words(Errc::Canceled))
+      << "return the verdict unchanged, whichever error it is";
+  a.result.send(Error());
+  ASSERT_TRUE(returned(first)) << "the first proposer has a verdict, and still waits";
+  EXPECT_EQ(words(first.get()), "nil") << "the first proposal was accepted";
+}
+
+}  // namespace

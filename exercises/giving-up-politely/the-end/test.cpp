@@ -94,3 +94,128 @@ EXPLORE(TheEnd, CallsItsTimerOff) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+#include <functional>
+#include <optional>
+#include <tuple>
+
+#include "csp/observe.hpp"
+
+namespace {
+
+EXPLORE(TheEnd, ReachesAWholeSubtreeAndNothingElse) {
+  const auto root = csp::withCancel(csp::background());
+  const auto sibling = csp::withCancel(root.context);
+  const auto middle = csp::withCancel(root.context);
+  const auto first = csp::withCancel(middle.context);
+  const auto second = csp::withCancel(middle.context);
+  const auto deep = csp::withCancel(csp::withCancel(second.context).context);
+  middle.cancel();
+  for (const auto* ended : {&middle, &first, &second, &deep}) {
+    ASSERT_TRUE(ended->context.err() == Errc::Canceled && closed(ended->context))
+        << "every descendant needs the error and a closed done channel";
+    ASSERT_EQ(ended->context.childCount(), 0U) << "an ended context still has children";
+  }
+  ASSERT_FALSE(root.context.err() || sibling.context.err())
+      << "the parent and the sibling must not end";
+  ASSERT_EQ(root.context.childCount(), 1U)
+      << "the parent must forget only the ended child";
+  root.cancel();
+  EXPECT_EQ(sibling.context.err(), Errc::Canceled)
+      << "the sibling must end with its parent";
+}
+
+EXPLORE(TheEnd, StopsTheTimersOfDescendants) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withTimeout(root.context, 2h);
+  const auto grandchild = csp::withTimeout(child.context, 1h);
+  root.cancel();
+  // In some schedules a deadline comes first, and the timer thread is still at work.
+  if (child.context.err() != Errc::Canceled || grandchild.context.err() != Errc::Canceled)
+    return;
+  EXPECT_EQ(csp::pendingTimers(), 0U)
+      << "a context must stop its timer, even if it has a parent or children";
+}
+
+EXPLORE(TheEnd, ByADeadlineIsForgottenByTheParentToo) {
+  const auto root = csp::withCancel(csp::background());
+  const auto expired = csp::withTimeout(root.context, 0s);
+  const auto child = csp::withTimeout(root.context, 1s);
+  child.context.done().recv();
+  ASSERT_TRUE(csp::soon([&] { return root.context.childCount() == 0; }))
+      << "the parent still has a child whose deadline has passed";
+  root.cancel();
+  EXPECT_EQ(child.context.err(), Errc::DeadlineExceeded)
+      << "the child must keep its first error";
+}
+
+EXPLORE(TheEnd, WorksAfterTheParentIsDestroyed) {
+  const auto orphan = csp::withCancel(csp::withCancel(csp::background()).context);
+  const auto child = csp::withCancel(orphan.context);
+  orphan.cancel();
+  EXPECT_EQ(child.context.err(), Errc::Canceled)
+      << "a context must end its children, even if its parent no longer exists";
+}
+
+EXPLORE(TheEnd, HappensOnceIfAParentAndItsChildEndTogether) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withCancel(root.context);
+  const auto grandchild = csp::withCancel(child.context);
+  {
+    const explore::Thread other("other", [&] { child.cancel(); });
+    root.cancel();
+  }
+  EXPECT_EQ(grandchild.context.err(), Errc::Canceled)
+      << "neither thread ended the grandchild";
+}
+
+EXPLORE(TheEnd, ReachesAChildThatIsCreatedAtTheSameTime) {
+  const auto root = csp::withCancel(csp::background());
+  csp::Context child;
+  {
+    const explore::Thread other(
+        "other", [&] { child = csp::withTimeout(root.context, 1h).context; });
+    root.cancel();
+  }
+  ASSERT_TRUE(child.err())
+      << "a child that was added during the cancellation has not ended";
+  EXPECT_EQ(csp::pendingTimers(), 0U)
+      << "a timer that was set during the cancellation is still running";
+}
+
+// Runs `action` inside the next close of a channel, while the closing thread has its
+// locks.
+struct DuringClose : csp::Observer {
+  explicit DuringClose(std::function<void()> f) : action(std::move(f)) {
+    csp::observe(this);
+  }
+  ~DuringClose() override { csp::observe(nullptr); }
+  void on(const csp::Event& event) override {
+    if (event.kind != csp::Event::Kind::Closed) return;
+    csp::observe(nullptr);
+    action();
+  }
+  std::function<void()> action;
+};
+
+EXPLORE(TheEnd, ReleasesItsMutexBeforeItTakesTheParents) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withCancel(root.context);
+  csp::Atomic<bool> hasRead = false;
+  bool wasUnlocked = true;
+  std::optional<explore::Thread> canceller, reader;
+  const DuringClose pause([&] {
+    canceller.emplace("canceller", [&] { child.cancel(); });
+    reader.emplace("reader", [&] {
+      std::ignore = child.context.err();
+      hasRead.store(true);
+    });
+    wasUnlocked = csp::soon([&] { return hasRead.load(); });
+  });
+  root.cancel();
+  EXPECT_TRUE(wasUnlocked)
+      << "the child holds its own mutex while it waits for its parent's mutex";
+}
+
+}  // namespace

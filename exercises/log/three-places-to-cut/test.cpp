@@ -112,3 +112,84 @@ TEST_F(Arrival, AtTheEndOfAnEmptyLogNothingIsLogged) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST_F(Arrival, AnywhereInAnyLogReplacesTheRestAndWritesEachEntryOnce) {
+  // The log has the entries from 4 to before `end`. Those before `next` are being
+  // written.
+  const auto check = [this](Index next, Index end, Entries added) {
+    const Index from = added.front().index;
+    log = Unstable(3, lines.logger());
+    arrive(entriesAt(3, {2}));
+    log.acceptInProgress();
+    Entries all, toWrite;
+    for (Index index = 4; index < end; ++index) {
+      const Entries one = entriesAt(index, {2});
+      arrive(one);
+      if (index < next) log.acceptInProgress();
+      if (index < from) all.push_back(one[0]);
+      if (index < from && index >= next) toWrite.push_back(one[0]);
+    }
+    log.stableTo({.term = 2, .index = 3});
+    lines.lines.clear();
+    for (auto& entry : added) {
+      entry.data = "new";
+      all.push_back(entry);
+      toWrite.push_back(entry);
+    }
+
+    log.truncateAndAppend(added);
+    ASSERT_EQ(log.offsetInProgress(), toWrite.front().index)
+        << "the next write must begin at the first entry that is new or was never handed "
+           "out";
+    ASSERT_EQ(log.offset(), all.front().index) << "the unstable log begins elsewhere";
+    ASSERT_EQ(log.maybeLastIndex(), all.back().index)
+        << "the log must end with the new entries";
+    expectEntries(all);
+    expectToWrite(toWrite);
+    ASSERT_TRUE(added[0].data.empty())
+        << "move the entries into the log; do not copy them";
+    const std::string line =
+        (all.size() == added.size() ? "replace the unstable entries from index "
+                                    : "truncate the unstable entries before index ") +
+        std::to_string(from);
+    ASSERT_EQ(lines.lines, from == end ? Words() : Words{line}) << "wrong log line";
+  };
+  for (Index end = 4; end <= 8; ++end) {
+    for (Index next = 4; next <= end; ++next) {
+      for (Index from = 1; from <= end; ++from) {
+        for (const Entries& added : {entriesAt(from, {1}), entriesAt(from, {2}),
+                                     entriesAt(from, {2, 3, 3, 3})}) {
+          check(next, end, added);
+          ASSERT_FALSE(HasFailure())
+              << "the log had " << end - 4 << " entries from index 4, with " << next - 4
+              << " being written, and received " << testing::PrintToString(added);
+        }
+      }
+    }
+  }
+}
+
+TEST_F(Arrival, LeavesTheSnapshotAlone) {
+  const auto snapshot = std::make_shared<const raftpb::Snapshot>(
+      raftpb::Snapshot{.metadata = {.index = 3, .term = 1}});
+  for (const bool isBeingWritten : {false, true}) {
+    log.restore(snapshot);
+    if (isBeingWritten) log.acceptInProgress();
+    raft::Term term = 1;
+    for (const Index from : {4U, 5U, 4U}) {
+      ++term;
+      arrive(entriesAt(from, {term, term}));
+      ASSERT_EQ(log.maybeLastIndex(), from + 1)
+          << "the log must end with the new entries";
+      ASSERT_TRUE(log.snapshot() == snapshot)
+          << "new entries must not remove the snapshot";
+      ASSERT_EQ(log.nextSnapshot() == nullptr, isBeingWritten)
+          << "the snapshot must be written exactly once";
+    }
+  }
+}
+
+}  // namespace

@@ -74,3 +74,50 @@ TEST(TheVote, OfNobodyIsWon) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(TheMiddleOfTheRow, WorksForManyVotersAndLargeIndexes) {
+  const struct {
+    std::vector<Index> match;
+    Index expected;
+  } cases[] = {
+      {{7}, 7},
+      {{9, 2}, 2},
+      {{5, 9, 7, 2}, 5},
+      {{4, 4, 0, 9, 9}, 4},
+      {{8, 1, 9, 3, 6, 2}, 3},
+      {{8, 1, 9, 3, 6, 2, 7}, 6},
+      {{1, 2, 3, 4, 5, 6, 7, 8, 9}, 5},
+      {{9, 0, 8, 1, 7, 2, 6, 3, 5, 4, 9, 0, 8, 1, 7, 2, 6, 3}, 4},
+  };
+  for (const Index base : {Index{0}, (Index{1} << 31) - 5, (Index{1} << 32) - 5,
+                           (Index{1} << 63) - 5, ~Index{9}}) {
+    for (const auto& c : cases) {
+      std::vector<Index> match = c.match;
+      for (Index& index : match) index += base;
+      std::vector<Index> row = match;
+      ASSERT_EQ(heldByMajority(row), base + c.expected)
+          << "the voters hold " << words(match)
+          << (base > 0 ? "(an Index is unsigned and has 64 bits)" : "");
+      ASSERT_TRUE(std::is_permutation(row.begin(), row.end(), match.begin()))
+          << "the values " << words(match) << "may be reordered, but not changed";
+    }
+  }
+}
+
+TEST(TheVote, WorksForManyVoters) {
+  const std::size_t cases[][2] = {{6, 4}, {7, 4}, {8, 5}, {9, 5}, {300, 151}};
+  for (const auto& [voters, needed] : cases) {
+    ASSERT_EQ(toString(voteResult(voters, needed, 0)), toString(VoteResult::VoteWon))
+        << needed << " of " << voters << " voters are a majority";
+    ASSERT_EQ(toString(voteResult(voters, needed - 1, 1)),
+              toString(VoteResult::VotePending))
+        << "the missing vote could make " << needed << " of " << voters;
+    ASSERT_EQ(toString(voteResult(voters, needed - 2, 1)), toString(VoteResult::VoteLost))
+        << "at most " << needed - 1 << " of " << voters << " voters can vote yes";
+  }
+}
+
+}  // namespace

@@ -97,3 +97,59 @@ EXPLORE_F(Clock, AStoppedNodeNeitherWaitsNorWarns) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Fills the buffer directly, because each send would be a step for the explorer.
+void queueTicks(const node::Doors& doors, int count) {
+  const std::lock_guard lock(doors.tickc.core()->lock);
+  for (int n = 0; n < count; ++n) doors.tickc.core()->buffer.push({});
+}
+
+EXPLORE_F(Clock, TwoCallersCompeteForTheLastSlot) {
+  node = std::make_unique<node::Node>(doors);  // without an event loop
+  queueTicks(doors, 127);
+  const node::test::Answer other([this] {
+    node->tick();
+    return base::Error();
+  });
+  ASSERT_TRUE(ticked(1) && other.hasCome()) << "tick blocks if another thread takes the "
+                                               "last slot between its check and its send";
+  EXPECT_EQ(doors.tickc.size(), 128u) << "one of the two ticks fits into the buffer";
+}
+
+EXPLORE_F(Clock, ATickDoesNotWaitEvenBriefly) {
+  node = std::make_unique<node::Node>(doors);
+  queueTicks(doors, 128);
+  const explore::Thread timer("timer", [this] { node->tick(); });
+  EXPECT_EQ(doors.tickc.waitingSenders(), 0u) << "tick waits for space in the buffer";
+  doors.tickc.recv();
+}
+
+EXPLORE_F(Clock, ATickLeavesAStopRequestToTheLoop) {
+  node = std::make_unique<node::Node>(doors);
+  queueTicks(doors, 127);
+  const explore::Thread stopper("stopper", [this] { doors.stop.send({}); });
+  csp::waitUntil([this] { return doors.stop.waitingSenders() == 1; });
+  ASSERT_TRUE(ticked(2)) << "tick must not block";
+  ASSERT_EQ(doors.stop.waitingSenders(), 1u)
+      << "tick received the request on doors_.stop, so the event loop will never stop";
+  doors.stop.recv();
+}
+
+EXPLORE_F(Clock, TicksAreQueuedAgainAfterADrop) {
+  start(1000);
+  holdTheLoop();
+  queueTicks(doors, 128);
+  EXPECT_TRUE(ticked(1)) << "tick must not block";
+  doors.tickc.recv();
+  doors.tickc.recv();
+  EXPECT_TRUE(ticked(1)) << "tick must not block";
+  EXPECT_EQ(doors.tickc.size(), 127u)
+      << "the buffer has space again, so queue exactly one tick";
+  EXPECT_EQ(warnings.size(), 1u) << "exactly one tick was dropped";
+  goOn.send({});
+}
+
+}  // namespace

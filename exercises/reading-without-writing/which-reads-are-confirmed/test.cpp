@@ -89,3 +89,84 @@ TEST_F(Reads, NeedBothHalvesOfAJointConfiguration) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST_F(Reads, NeedMoreThanHalfOfTheVotersOfAnyConfiguration) {
+  const struct {
+    JointConfig voters;
+    std::vector<int> acks;  // how many of the reads a, b, c nodes 1, 2, ... acknowledge
+    std::string expected;
+  } cases[] = {
+      {{{1}}, {}, ""},
+      {{{1}}, {3}, "abc"},
+      {{{1, 2}}, {3}, ""},
+      {{{1, 2}}, {3, 1}, "a"},
+      {{{1, 2, 3}}, {3, 2}, "ab"},
+      {{{1, 2, 3, 4}}, {3, 3}, ""},
+      {{{1, 2, 3, 4}}, {3, 1, 3, 2}, "ab"},
+      {{{1, 2, 3}}, {3, 0, 0, 3, 3}, ""},
+      {{{2, 4, 5}}, {3, 2, 3, 1}, "a"},
+      {{{3}}, {1, 1, 3}, "abc"},
+      {{{1, 2, 3}, {3, 4, 5}}, {0, 0, 3, 3, 3}, ""},
+      {{{1, 2, 3}, {3, 4, 5}}, {1, 0, 3, 2}, "a"},
+      {{{1, 2, 3}, {3, 4, 5}}, {3, 0, 3, 2}, "ab"},
+      {{{1, 2, 3}, {1, 2, 4}}, {3, 3}, "abc"},
+      {{{1}, {1, 2}}, {3}, ""},
+      {{{1}, {2, 3, 4}}, {3}, ""},
+      {{{1, 2, 3}, {4}}, {3, 3, 3}, ""},
+      {{{1, 2, 3}, {4}}, {3, 3, 0, 2}, "ab"},
+  };
+  for (const auto& c : cases) {
+    reads = ReadOnly();
+    for (int earlier = 0; earlier <= 6; earlier += 3) {
+      for (int read = 0; read < 3; ++read) {
+        addReads({"abc"[read]});
+        for (NodeId id = 1; id <= c.acks.size(); ++id) {
+          if (c.acks[id - 1] > read) acknowledge({id}, reads.heartbeatCtx());
+        }
+      }
+      ASSERT_EQ(confirmed(c.voters), c.expected)
+          << "the voters are " << toString(c.voters) << "; after " << earlier
+          << " earlier reads, nodes 1, 2, ... have acknowledged "
+          << testing::PrintToString(c.acks) << " of the reads a, b and c";
+      acknowledge({1, 2, 3, 4, 5}, reads.heartbeatCtx());
+      ASSERT_EQ(c.expected + confirmed(c.voters), "abc")
+          << "all nodes have now acknowledged all reads, so each must be returned once";
+    }
+  }
+}
+
+TEST_F(Reads, KeepWaitingIfNewVotersAreBehind) {
+  ASSERT_EQ(confirmed(), "") << "no read has arrived";
+  addReads("a");
+  acknowledge({4}, reads.heartbeatCtx());
+  addReads("b");
+  acknowledge({1, 2, 3}, reads.heartbeatCtx());
+  ASSERT_EQ(confirmed(), "ab") << "three of five voters have acknowledged both reads";
+  addReads("cd");
+  acknowledge({1}, reads.heartbeatCtx());
+  for (const NodeId other : {4U, 5U}) {
+    ASSERT_EQ(confirmed({{1, other}}), "")
+        << "the new majority has acknowledged fewer reads than have left the queue";
+  }
+  ASSERT_EQ(raft::readsIn(reads.heartbeatCtx()), 4u)
+      << "confirmedReads_ must not decrease";
+  acknowledge({4}, reads.heartbeatCtx());
+  EXPECT_EQ(confirmed({{1, 4}}), "cd") << "both voters have acknowledged reads c and d";
+}
+
+TEST_F(Reads, AreReturnedUnchangedWhateverTheirCommitIndex) {
+  for (const raft::Index index : {0U, 1U, 70U}) {
+    reads.addRequest(index, {.from = 2});
+    ASSERT_TRUE(reads.maybeAdvance({{1}}).empty()) << "the new read is not acknowledged";
+    acknowledge({1}, reads.heartbeatCtx());
+    const auto returned = reads.maybeAdvance({{1}});
+    ASSERT_EQ(returned.size(), 1u) << "the only voter has acknowledged the read";
+    EXPECT_EQ(returned[0].index, index) << "a read must keep its commit index";
+    EXPECT_EQ(returned[0].request.from, 2u) << "a read must keep its request";
+  }
+}
+
+}  // namespace

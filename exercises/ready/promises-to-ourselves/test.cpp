@@ -108,3 +108,82 @@ TEST_F(Written, AReportedEntryIsReportedOnce) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Reads the private list, which an explicit instantiation of a template may name.
+const std::vector<Message>& stepsOf(const raft::RawNode& node);
+
+template <auto steps>
+struct DirectAccess {
+  friend const std::vector<Message>& stepsOf(const raft::RawNode& node) {
+    return node.*steps;
+  }
+};
+template struct DirectAccess<&raft::RawNode::stepsOnAdvance_>;
+
+struct StepsOnAdvance : testing::Test {
+  // Accepts and writes the next Ready, and describes stepsOnAdvance_.
+  std::string accept() {
+    rd = app.node->readyWithoutAccept();
+    app.node->acceptReady(rd);
+    app.write(rd);
+    std::string all;
+    for (const Message& m : stepsOf(*app.node)) {
+      all += base::text(all.empty() ? "" : ", ", name(m.type));
+      if (m.index > 0) all += base::text(" index=", m.index);
+      if (m.type != MsgStorageAppendResp) continue;
+      all += base::text(" logTerm=", m.logTerm, " term=", m.term);
+      EXPECT_EQ(m.from, raft::kLocalAppendThread)
+          << "the report must come from kLocalAppendThread";
+    }
+    return all;
+  }
+
+  Application app{{.id = 1}, disk({1, 2, 3}, {entry(1, 1)}, {.term = 1})};
+  Ready rd;
+};
+
+TEST_F(StepsOnAdvance, HoldAllOfALeadersPromisesAndThenTheReport) {
+  std::ignore = app.node->campaign();
+  ASSERT_EQ(accept(), "MsgVoteResp") << "expected the node's own vote, and no report";
+  app.node->advance(rd);
+  std::ignore = app.node->step({.type = MsgVoteResp, .to = 1, .from = 2, .term = 2});
+  std::ignore = app.node->propose("a");
+  ASSERT_EQ(accept(),
+            "MsgAppResp index=2, MsgAppResp index=3, MsgStorageAppendResp index=3 "
+            "logTerm=2 term=2")
+      << "expected each of the leader's acknowledgements in order, and then one report";
+  app.node->advance(rd);
+  app.node->tick();
+  EXPECT_EQ(accept(), "") << "there is no promise, and no entry is unstable";
+}
+
+TEST_F(StepsOnAdvance, HoldAnOwnPromiseThatIsQueuedBetweenOthers) {
+  std::ignore = app.node->step(
+      raft::test::append(2, 3, {.term = 1, .index = 1}, {entry(1, 2), entry(2, 3)}));
+  std::ignore = app.node->campaign();
+  std::ignore = app.node->step({.type = MsgVote, .to = 1, .from = 3, .term = 4});
+  EXPECT_EQ(accept(), "MsgVoteResp, MsgStorageAppendResp index=3 logTerm=2 term=4")
+      << "expected only the node's own vote, and a report of the last entry";
+}
+
+TEST_F(StepsOnAdvance, HoldAnOwnPromiseAfterAChangeOfRole) {
+  std::ignore = app.node->campaign();
+  std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 3, .term = 2});
+  EXPECT_EQ(accept(), "MsgVoteResp")
+      << "the node's own promises are stepped in every role";
+}
+
+TEST_F(StepsOnAdvance, HoldAReportAsLongAsAnEntryIsUnstable) {
+  std::ignore = app.node->step(raft::test::append(2, 3, {}, {entry(2, 1)}, 1));
+  ASSERT_EQ(accept(), "MsgStorageAppendResp index=1 logTerm=2 term=3")
+      << "entry 1 was replaced, so it is unstable, although it is committed";
+  std::ignore = app.node->step({.type = MsgHeartbeat, .to = 1, .from = 3, .term = 4});
+  app.node->advance(rd);
+  EXPECT_EQ(accept(), "MsgStorageAppendResp index=1 logTerm=2 term=4")
+      << "the report of term 3 was ignored, so entry 1 is still unstable";
+}
+
+}  // namespace

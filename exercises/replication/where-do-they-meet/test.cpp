@@ -109,3 +109,108 @@ TEST(Meet, AStaleRejectionChangesNothing) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Both logs have `shared` entries of term 1, and then their own tails. With `compacts`,
+// both nodes have compacted the shared entries, and the leader has committed its tail.
+void checkSearch(Index shared, Terms ours, Terms theirs, bool compacts) {
+  const auto countTerms = [](const Terms& all) {
+    return std::set<Term>(all.begin(), all.end()).size();
+  };
+  const bool isOneRun =
+      theirs.empty() || ours.back() < theirs.front() || theirs.back() < ours.front();
+  ours.insert(ours.begin(), shared, 1);
+  theirs.insert(theirs.begin(), shared, 1);
+  const std::string logs = "the leader's terms are " + testing::PrintToString(ours) +
+                           " and the follower's " + testing::PrintToString(theirs) +
+                           (compacts ? ", with the shared entries compacted: " : ": ");
+  const Index compacted = compacts ? shared : 0;
+  LeadingNode leader(ours, {.applied = compacted}, compacts ? ours.size() : 0, 7);
+  FollowingNode follower(leader.raft.term(), theirs, compacted);
+  if (compacts) {
+    follower.raft.raftLog().appliedTo(shared, 0);
+    std::ignore = leader.machine.storage->compact(shared);
+    std::ignore = follower.machine.storage->compact(shared);
+  }
+  std::vector<Message> probes = pick(leader.elected, MessageType::MsgApp, 2);
+  for (std::size_t rejections = 1;; ++rejections) {
+    ASSERT_EQ(probes.size(), 1u) << logs << "a rejection must cause one probe";
+    ASSERT_GE(probes[0].index, shared) << logs << "the probe resends shared entries";
+    const auto responses = follower.step(probes[0]);
+    ASSERT_EQ(responses.size(), 1u) << logs << "a probe needs one response";
+    ASSERT_EQ(responses[0].to, 1u) << "the response must go to the leader";
+    ASSERT_EQ(responses[0].reject, probes[0].index > shared)
+        << logs << "wrong value of reject";
+    if (!responses[0].reject) return;
+    ASSERT_LE(rejections, isOneRun ? 1 : countTerms(ours))
+        << logs << "too many rejections";
+    ASSERT_EQ(follower.raft.raftLog().lastIndex(), theirs.size())
+        << "a rejection must not change the follower's log";
+    ASSERT_EQ(follower.raft.raftLog().committed(), compacted)
+        << "a rejection must not commit entries";
+    probes = leader.step(responses[0]);
+    ASSERT_EQ(leader.of(2).match(), 0u) << "a hint is not an acknowledgement";
+  }
+}
+
+TEST(Meet, LogsOfManyShapes) {
+  const Terms ours[] = {
+      {2}, {1, 1, 1}, {4, 4, 4, 4}, {1, 4, 4}, {2, 2, 2, 4, 4, 4, 6, 6}};
+  const Terms theirs[] = {
+      {},           {3},          {1, 1},       {5, 5, 5},
+      {1, 3, 3, 5}, Terms(12, 1), Terms(12, 3), {3, 3, 3, 5, 5, 5, 7, 7, 7}};
+  for (const Index shared : {0U, 1U, 3U, 4U}) {
+    for (const Terms& leader : ours) {
+      for (const Terms& follower : theirs) {
+        if (!follower.empty() && leader[0] == follower[0]) continue;
+        checkSearch(shared, leader, follower, shared == 4);
+        if (HasFailure()) return;
+      }
+    }
+  }
+}
+
+TEST(Meet, TheSearchEndsAtTheLeadersCompactedEntries) {
+  LeadingNode leader({1, 2, 2, 2, 2, 2}, {.applied = 4}, 4);
+  std::ignore = leader.machine.storage->compact(4);
+  FollowingNode follower(leader.raft.term(), {1, 1, 1, 1, 1});
+  for (const Message& m : follower.step(leader.elected.at(0))) leader.step(m);
+  EXPECT_LE(leader.of(2).next(), 4u)
+      << "the logs differ at entry 4, which is compacted, so no later probe can succeed";
+}
+
+TEST(Meet, AHintWithoutATermIsUsedAsItIs) {
+  LeadingNode leader({1, 1, 1, 1});
+  EXPECT_EQ(appends(leader.refused(4, {.term = 0, .index = 2})), "3-4")
+      << "a logTerm of 0 means that the term is unknown, so probe at the hinted index 2";
+}
+
+TEST(Meet, ARejectionCausesOneProbeAndAStaleRejectionNone) {
+  for (const bool isReplicating : {false, true}) {
+    LeadingNode leader({1, 1, 1, 1});
+    FollowingNode follower(leader.raft.term(), {1, 1});
+    leader.acked(4, 3);
+    if (isReplicating) leader.acked(2);
+    const Message rejection = follower.append({.term = 1, .index = 4}, {});
+    leader.propose();
+    const auto sent = leader.step(rejection);
+    ASSERT_EQ(appends(sent), "3-5") << "the leader must probe at once, after entry 2";
+    ASSERT_EQ(sent.size(), 1u) << "only the follower that rejected needs a probe";
+    ASSERT_TRUE(leader.of(2).isPaused())
+        << "the leader must wait for the probe's response";
+
+    // The same rejection arrives during the probe, and again after its success.
+    for (int copy = 0; copy < 2; ++copy) {
+      const tracker::Progress before = leader.of(2);
+      ASSERT_EQ(appends(leader.step(rejection)), "")
+          << "a stale rejection needs no probe";
+      ASSERT_TRUE(leader.of(2) == before)
+          << "a stale rejection must not change the Progress";
+      leader.replicate();
+    }
+  }
+}
+
+}  // namespace

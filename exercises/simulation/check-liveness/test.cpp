@@ -64,3 +64,85 @@ TEST(Liveness, ACorrectClusterRecoversFromAnyFaults) {
 
 }  // namespace
 }  // namespace sim::mini
+
+// Tests added in release 1.5.0.
+namespace {
+
+using namespace sim;
+using namespace sim::mini;
+
+// Reads the private nodes, which an explicit instantiation of a template may name.
+std::optional<raft::RawNode>& rawNode(MiniCluster& cluster, NodeId id);
+
+template <auto nodes>
+struct DirectAccess {
+  friend std::optional<raft::RawNode>& rawNode(MiniCluster& cluster, NodeId id) {
+    return (cluster.*nodes)[id - 1].raw;
+  }
+};
+template struct DirectAccess<&MiniCluster::nodes_>;
+
+TEST(Liveness, EachCallCommitsANewEntryOnEveryNode) {
+  for (std::uint64_t seed = 0; seed < 24; ++seed) {
+    MiniCluster cluster(Bug::None);
+    if (seed >= 8) injectFaults(cluster, seed);
+    for (NodeId id = 1; id <= kNodes; ++id) {
+      if ((seed >> (id - 1) & 1U) != 0) cluster.execute({What::Crash, id});
+    }
+    for (int call = 1; call <= 2; ++call) {
+      const Index before = cluster.committed();
+      cluster.checkLiveness();
+      ASSERT_EQ(cluster.violation(), "")
+          << "false alarm in call " << call << " for seed " << seed;
+      for (NodeId id = 1; id <= kNodes; ++id) {
+        const auto& raw = rawNode(cluster, id);
+        ASSERT_TRUE(raw) << "the check passed although node " << id << " is still down";
+        ASSERT_GT(raw->status().hardState.commit, before)
+            << "the check passed although node " << id << " has committed no new entry";
+      }
+    }
+  }
+}
+
+TEST(Liveness, AnyNodeThatCommitsOnlyOldEntriesIsAViolation) {
+  for (NodeId stuck = 1; stuck <= kNodes; ++stuck) {
+    const NodeId leader = stuck % kNodes + 1, successor = leader % kNodes + 1;
+    MiniCluster cluster(Bug::DropsRejections);
+    const auto run = [&](NodeId id, std::initializer_list<What> events) {
+      for (const What what : events) cluster.execute({what, id});
+    };
+    run(leader, {What::Campaign});
+    for (NodeId turn = 0; turn < 60; ++turn)
+      run(turn % kNodes + 1, {What::Deliver, What::Ready});
+    // The stuck node misses entry 2, and forgets that entry 1 is committed. A heartbeat
+    // in flight will restore that commit index, but the successor's probes will fail.
+    run(leader, {What::Propose, What::Ready, What::Tick, What::Ready, What::Crash});
+    run(stuck, {What::Lose, What::Crash, What::Restart});
+    run(successor, {What::Deliver, What::Deliver, What::Ready, What::Campaign});
+    cluster.checkLiveness();
+    ASSERT_EQ(cluster.violation().substr(0, 3), "LI:")
+        << "node " << stuck
+        << " commits only an entry that was committed before the check";
+  }
+}
+
+TEST(Liveness, EveryNodeGetsKMaxRecoveryTicks) {
+  for (NodeId first = 1; first <= kNodes; ++first) {
+    for (const int timeout : {98, 103}) {
+      MiniCluster cluster(Bug::None);
+      for (NodeId id = 1; id <= kNodes; ++id) {
+        rawNode(cluster, id)->setRandomizedElectionTimeout(id == first ? timeout : 1000);
+      }
+      cluster.checkLiveness();
+      ASSERT_EQ(cluster.violation().substr(0, 3), timeout < 100 ? "" : "LI:")
+          << "node " << first << " starts the first election after " << timeout
+          << " ticks, and kMaxRecoveryTicks is 100";
+      if (timeout > 100) continue;
+      cluster.checkLiveness();
+      ASSERT_EQ(cluster.violation(), "")
+          << "the idle leader " << first << " needs a proposal";
+    }
+  }
+}
+
+}  // namespace

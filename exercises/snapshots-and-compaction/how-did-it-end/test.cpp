@@ -85,3 +85,87 @@ TEST(AfterASnapshot, AReportDuringAProbeChangesNothing) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// A leader with entries up to 9 has sent follower 2 a snapshot at index 5. The leader has
+// since taken a snapshot at index 8, and compacted its log up to `compacted`.
+struct SentEarlier {
+  explicit SentEarlier(Index compacted) {
+    MemoryStorage& storage = *leader.machine.storage;
+    std::ignore = storage.createSnapshot(5, std::nullopt, "old");
+    std::ignore = storage.compact(3);
+    leader.refused(8, {.term = 1, .index = 1});
+    std::ignore = storage.createSnapshot(8, std::nullopt, "new");
+    std::ignore = storage.compact(compacted);
+  }
+
+  LeadingNode leader{std::vector<Term>(8, 1), {.applied = 8}, 8};
+};
+
+TEST(AfterASnapshot, OnlyTheLeadersCurrentLogDecidesWhetherToContinue) {
+  for (Index compacted = 3; compacted <= 8; ++compacted) {
+    for (Index acked = 1; acked <= 9; ++acked) {
+      SentEarlier sent(compacted);
+      const auto messages = sent.leader.acked(acked);
+      const tracker::Progress& pr = sent.leader.of(2);
+      const auto when =
+          base::text("the snapshot ended at 5, the log now begins at ", compacted + 1,
+                     ", and the follower acknowledged ", acked, ": ");
+      ASSERT_EQ(pr.match(), acked) << when << "the match must stay at that index";
+      if (acked < compacted) {
+        ASSERT_TRUE(pr.pendingSnapshot() == 5 && messages.empty())
+            << when << "the follower must stay in StateSnapshot, and be sent nothing";
+        continue;
+      }
+      ASSERT_TRUE(pr.state() == tracker::StateType::StateReplicate && !pr.isPaused())
+          << when << "replication must resume";
+      ASSERT_TRUE(acked == 9 ||
+                  appends(messages).starts_with(base::text(acked + 1, "-9")))
+          << when << "the leader must send the entries after that index";
+    }
+  }
+}
+
+TEST(AfterASnapshot, AReportStartsAPausedProbeAndAcknowledgesNothing) {
+  for (const Index compacted : {3U, 7U}) {
+    for (const Index acked : {0U, 2U}) {
+      for (const bool failed : {false, true}) {
+        SentEarlier sent(compacted);
+        sent.leader.acked(acked);
+        const auto messages =
+            sent.leader.step({.type = MsgSnapStatus, .from = 2, .reject = failed});
+        const tracker::Progress& pr = sent.leader.of(2);
+        const char* when = failed ? "after a failure, " : "after a success, ";
+        ASSERT_EQ(name(pr.state()), "StateProbe") << when << "the leader must probe";
+        ASSERT_EQ(pr.match(), acked)
+            << when << "the match must stay: a report is not an acknowledgement";
+        ASSERT_EQ(pr.next(), failed ? acked + 1 : 6)
+            << when << "continue after the "
+            << (failed ? "last acknowledged entry" : "snapshot that was sent");
+        ASSERT_TRUE(pr.isPaused() && appends(messages).empty())
+            << when << "send no entries until the follower responds";
+      }
+    }
+  }
+}
+
+TEST(AfterASnapshot, AnUnexpectedReportLeavesTheProgressUnchanged) {
+  for (const bool probes : {false, true}) {
+    for (const bool failed : {false, true}) {
+      LeadingNode leader({1, 1});
+      leader.replicate();
+      leader.propose();
+      if (probes) leader.unreachable();
+      const std::string before = toString(leader.of(2));
+      ASSERT_TRUE(
+          leader.step({.type = MsgSnapStatus, .from = 2, .reject = failed}).empty())
+          << "no snapshot is in flight, so the report must cause no message";
+      ASSERT_EQ(toString(leader.of(2)), before)
+          << "no snapshot is in flight, so the report must be ignored";
+    }
+  }
+}
+
+}  // namespace

@@ -112,3 +112,115 @@ TEST_F(StorageAppend, IsSentForAHardStateAlone) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Calls the private function, which an explicit instantiation of a template may name.
+std::optional<Message> messageFor(const raft::RawNode& node, const raft::Ready& rd);
+
+template <auto storageAppend>
+struct DirectCall {
+  friend std::optional<Message> messageFor(const raft::RawNode& node,
+                                           const raft::Ready& rd) {
+    return (node.*storageAppend)(rd);
+  }
+};
+template struct DirectCall<&raft::RawNode::storageAppend>;
+
+// Lists the responses as in "MsgAppResp>2 ", where 2 is the recipient.
+std::string responsesOf(const std::optional<Message>& work) {
+  if (!work) return "no MsgStorageAppend";
+  std::string all;
+  for (const Message& m : work->responses)
+    all += base::text(name(m.type), ">", m.to, " ");
+  return all;
+}
+
+TEST_F(StorageAppend, CarriesEveryPromiseInOrderOnEveryCall) {
+  receiveAppend(1, {}, {entry(1, 1, "a")});
+  receiveAppend(1, {.term = 1, .index = 1}, {entry(1, 2, "b")});
+  std::ignore = node.campaign();
+  std::ignore = node.step({.type = MsgVote, .to = 1, .from = 3, .term = 2});
+  for (int call = 1; call <= 2; ++call) {
+    ASSERT_EQ(
+        responsesOf(messageFor(node, node.readyWithoutAccept())),
+        "MsgAppResp>2 MsgAppResp>2 MsgVoteResp>1 MsgVoteResp>3 MsgStorageAppendResp>1 ")
+        << "call " << call
+        << " must keep all promises, including the node's own vote and the rejection";
+  }
+}
+
+TEST_F(StorageAppend, CarriesTheOwnPromisesOfACandidateAndALeader) {
+  std::ignore = node.campaign();
+  ASSERT_EQ(responsesOf(write()), "MsgVoteResp>1 ")
+      << "expected the node's own vote, and no report, because no entry is unstable";
+  for (const raft::NodeId from : {2U, 3U}) {
+    std::ignore = node.step({.type = MsgVoteResp, .to = 1, .from = from, .term = 1});
+  }
+  const auto work = write();
+  ASSERT_EQ(responsesOf(work), "MsgAppResp>1 MsgStorageAppendResp>1 ")
+      << "expected the leader's own acknowledgement, and the report";
+  EXPECT_EQ(work->term + work->vote + work->commit, 0u)
+      << "the hard state did not change";
+}
+
+TEST_F(StorageAppend, ReportsEarlierEntriesOnlyTogetherWithOtherWork) {
+  std::ignore = node.step({.type = MsgVote, .to = 1, .from = 2, .term = 3});
+  receiveAppend(3, {}, {entry(3, 1, "a")});
+  write();
+  ASSERT_FALSE(write()) << "a report alone needs no message";
+
+  std::ignore =
+      node.step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = 3, .commit = 1});
+  auto work = write();
+  ASSERT_EQ(responsesOf(work), "MsgStorageAppendResp>1 ")
+      << "the new commit index must be written, and storageAppendResp() has a report";
+  EXPECT_TRUE(work->term == 3 && work->vote == 2 && work->commit == 1)
+      << "the message must carry the whole hard state, even if only one field changed";
+
+  receiveAppend(3, {.term = 3, .index = 1}, {});
+  work = write();
+  ASSERT_EQ(responsesOf(work), "MsgAppResp>2 MsgStorageAppendResp>1 ")
+      << "the report must follow the promise, even if there is nothing to write";
+  EXPECT_EQ(work->term + work->vote + work->commit, 0u)
+      << "the hard state did not change";
+}
+
+TEST_F(StorageAppend, IsSentForAPromiseWithoutAReport) {
+  receiveAppend(1, {}, {});
+  write();
+  receiveAppend(1, {}, {});
+  EXPECT_EQ(responsesOf(write()), "MsgAppResp>2 ") << "a promise alone needs a message";
+}
+
+TEST_F(StorageAppend, ReportsASnapshot) {
+  const auto snapshot = std::make_shared<const raftpb::Snapshot>(raftpb::Snapshot{
+      .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 9, .term = 1}});
+  std::ignore =
+      node.step({.type = MsgSnap, .to = 1, .from = 2, .term = 1, .snapshot = snapshot});
+  EXPECT_EQ(responsesOf(write()), "MsgAppResp>2 MsgStorageAppendResp>1 ")
+      << "a snapshot without entries needs the promise and the report too";
+}
+
+TEST_F(StorageAppend, CarriesEntriesAndASnapshotAloneOrTogether) {
+  const raftpb::Entries entries = {entry(1, 10, "a"), entry(1, 11, "b")};
+  const auto snapshot = std::make_shared<const raftpb::Snapshot>(
+      raftpb::Snapshot{.metadata = {.index = 9, .term = 1}});
+  for (const raft::Ready& rd :
+       {raft::Ready{.entries = entries, .mustSync = true},
+        raft::Ready{.snapshot = snapshot},
+        raft::Ready{.entries = entries, .snapshot = snapshot, .mustSync = true}}) {
+    const auto work = messageFor(node, rd);
+    ASSERT_TRUE(work) << "entries or a snapshot need a message, even without promises";
+    EXPECT_TRUE(work->entries == rd.entries)
+        << "the message must carry all of rd.entries";
+    EXPECT_EQ(work->snapshot != nullptr, rd.snapshot != nullptr)
+        << "the message must carry rd.snapshot, with or without entries";
+  }
+  EXPECT_FALSE(
+      messageFor(node, {.softState = raft::SoftState(), .committedEntries = entries}))
+      << "the soft state and the committed entries are not written";
+}
+
+}  // namespace

@@ -90,3 +90,90 @@ EXPLORE(StaleNotes, TwoHandsOneSleeper) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(StaleNotes, AnyMixOfWaitersLeavesTheQueueIntact) {
+  constexpr unsigned kCount = 5;
+  for (unsigned stale = 0; stale < 1U << kCount; ++stale) {
+    Parking sleepers[kCount], lateSleeper;
+    Waiter notes[kCount], elsewhere, late{.parking = &lateSleeper};
+    WaitQueue queue;
+    std::string mix = "in the queue";
+    const auto isStale = [stale](unsigned n) { return (stale >> n & 1U) != 0; };
+    for (unsigned n = 0; n < kCount; ++n) {
+      notes[n].parking = &sleepers[n];
+      queue.push(notes[n]);
+      if (isStale(n)) sleepers[n].claim(elsewhere);
+      mix += isStale(n) ? " stale" : " fresh";
+    }
+    for (unsigned n = 0; n < kCount; ++n) {
+      if (isStale(n)) continue;
+      ASSERT_TRUE(notes[n].queued && !sleepers[n].claimed())
+          << mix << ", waiter " << n + 1 << " was removed or claimed before its turn";
+      ASSERT_TRUE(queue.pop() == &notes[n] && sleepers[n].claimed() == &notes[n])
+          << mix << ", waiter " << n + 1 << " must be claimed and returned next";
+      ASSERT_LT(queue.size(), kCount - n)
+          << mix << ", pop must remove the waiters up to number " << n + 1;
+      for (const Waiter& note : notes) {
+        ASSERT_FALSE(note.queued && note.previous && !note.previous->queued)
+            << mix << ", a waiter still points to a removed waiter; use unlink";
+      }
+    }
+    ASSERT_TRUE(queue.pop() == nullptr && queue.size() == 0)
+        << mix << ", the last pop must return nullptr and leave no waiter";
+    for (const Waiter& note : notes) {
+      ASSERT_FALSE(note.queued)
+          << "a removed waiter is still marked as queued; use unlink";
+      ASSERT_FALSE(note.delivered)
+          << "pop transfers no value, so it must not set delivered";
+    }
+    queue.push(late);
+    ASSERT_TRUE(queue.pop() == &late) << "the emptied queue must accept a new waiter";
+  }
+}
+
+EXPLORE(StaleNotes, TheLoserOfAClaimTakesTheNextWaiter) {
+  Parking shared, own[2];
+  Waiter contested[2] = {{.parking = &shared}, {.parking = &shared}};
+  Waiter behind[2] = {{.parking = &own[0]}, {.parking = &own[1]}};
+  Waiter* popped[2] = {};
+  const auto pop = [&](int n) {
+    WaitQueue queue;
+    queue.push(contested[n]);
+    queue.push(behind[n]);
+    popped[n] = queue.pop();
+  };
+  {
+    const explore::Thread other("other", [&] { pop(1); });
+    pop(0);
+  }
+  const int winner = shared.claimed() == &contested[0] ? 0 : 1;
+  ASSERT_TRUE(popped[winner] == &contested[winner] &&
+              popped[1 - winner] == &behind[1 - winner])
+      << "two channels compete for one select: one must win, and the other must return "
+         "its next waiter";
+  EXPECT_FALSE(contested[1 - winner].queued) << "the loser must remove the stale waiter";
+}
+
+EXPLORE(StaleNotes, PopWakesNoThread) {
+  for (const bool isStale : {false, true}) {
+    Parking sleeper;
+    Waiter note{.parking = &sleeper}, elsewhere;
+    WaitQueue queue;
+    queue.push(note);
+    if (isStale) sleeper.claim(elsewhere);
+    queue.pop();
+    csp::Atomic<bool> isTransferred = false;
+    const explore::Thread thread("sleeper", [&] {
+      sleeper.wait();
+      EXPECT_TRUE(isTransferred.load())
+          << "pop woke a thread before its value was transferred";
+    });
+    isTransferred.store(true);
+    sleeper.wake();
+  }
+}
+
+}  // namespace
