@@ -90,3 +90,110 @@ TEST(ReplaceFile, ReturnsTheErrorOfAFailedSync) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+const fs::Error kFull = std::make_error_code(std::errc::no_space_on_device);
+
+// A disk with the old file, on which the first call of one function fails.
+struct FailingDisk final : fs::Directory {
+  struct File final : fs::File {
+    File(fs::FilePtr opened, FailingDisk& owner) : file(std::move(opened)), disk(owner) {}
+    fs::Result<std::uint64_t> size() const override { return file->size(); }
+    fs::Result<std::string> read(std::uint64_t at, std::size_t most) const override {
+      return file->read(at, most);
+    }
+    fs::Error write(std::uint64_t at, std::string_view bytes) override {
+      return disk.fails("write") ? kFull : file->write(at, bytes);
+    }
+    fs::Error resize(std::uint64_t size) override { return file->resize(size); }
+    fs::Error sync() override { return disk.fails("File::sync") ? kFull : file->sync(); }
+
+    fs::FilePtr file;
+    FailingDisk& disk;
+  };
+
+  fs::Result<std::vector<std::string>> names() const override { return memory.names(); }
+  fs::Result<fs::FilePtr> open(const std::string& name) override {
+    return wrap(memory.open(name));
+  }
+  fs::Result<fs::FilePtr> create(const std::string& name) override {
+    if (failing == "create") return kFull;  // every time, because a retry is harmless
+    return wrap(memory.create(name));
+  }
+  fs::Error rename(const std::string& from, const std::string& to) override {
+    return fails("rename") ? kFull : memory.rename(from, to);
+  }
+  fs::Error remove(const std::string& name) override { return memory.remove(name); }
+  fs::Error sync() override { return fails("Directory::sync") ? kFull : memory.sync(); }
+
+  bool fails(std::string_view call) { return call == failing && failures++ == 0; }
+  fs::Result<fs::FilePtr> wrap(fs::Result<fs::FilePtr> file) {
+    if (!file) return file;
+    return fs::FilePtr(std::make_unique<File>(*std::move(file), *this));
+  }
+
+  fs::MemoryDisk memory = diskWithTheOldFile();
+  std::string_view failing;
+  int failures = 0;
+};
+
+// Returns whether every power cut leaves one of the two contents.
+bool leavesOnly(const fs::MemoryDisk& disk, const std::string& one,
+                const std::string& other) {
+  bool holds = true;
+  disk.powerCuts([&](fs::MemoryDisk& after) {
+    const std::string content = contentOf(after);
+    holds &= content == one || content == other;
+  });
+  return holds;
+}
+
+// INV-DISK-1
+TEST(ReplaceFile, ReturnsEachErrorAndCanBeRetried) {
+  for (const char* call :
+       {"create", "write", "File::sync", "rename", "Directory::sync"}) {
+    FailingDisk disk;
+    disk.failing = call;
+    const fs::Error error = fs::replaceFile(disk, "state", kNew);
+    ASSERT_TRUE(disk.failing == "create" ? bool(error) : error == kFull)
+        << "if " << call << " fails, its error must be returned";
+    ASSERT_TRUE(leavesOnly(disk.memory, kOld, kNew))
+        << "a failed " << call << " must leave the old file or the new file";
+    ASSERT_TRUE(!fs::replaceFile(disk.memory, "state", kNew) &&
+                leavesOnly(disk.memory, kNew, kNew))
+        << "after a failed " << call << ", a new call must make the content durable";
+  }
+}
+
+// INV-DISK-2
+TEST(ReplaceFile, IsAtomicForANewFileAndForAnySize) {
+  fs::MemoryDisk disk;
+  std::string before = "no file";
+  for (const std::string& bytes :
+       {kNew, std::string(1500, 'm'), std::string("a\0b", 3), std::string()}) {
+    bool isAtomic = true;
+    disk.afterEachChange([&] { isAtomic &= leavesOnly(disk, before, bytes); });
+    ASSERT_FALSE(fs::replaceFile(disk, "state", bytes)) << "the disk has not failed";
+    ASSERT_TRUE(isAtomic) << "a power cut must leave the previous state ("
+                          << (bytes == kNew ? "no file" : "the old content")
+                          << ") or all " << bytes.size() << " new bytes";
+    ASSERT_TRUE(leavesOnly(disk, bytes, bytes))
+        << "a content of " << bytes.size() << " bytes must be durable after the return";
+    before = bytes;
+  }
+}
+
+TEST(ReplaceFile, ChangesNoOtherFile) {
+  for (const char* name : {"other", "tmp", "temp"}) {
+    fs::MemoryDisk disk = diskWithTheOldFile();
+    (void)fs::replaceFile(disk, name, kNew);
+    ASSERT_TRUE(contentOf(disk) == kOld)
+        << "writing " << name << " must not change state";
+    (void)fs::replaceFile(disk, "state", kNew);
+    ASSERT_TRUE(disk.open(name)) << "writing state must not remove the file " << name;
+  }
+}
+
+}  // namespace

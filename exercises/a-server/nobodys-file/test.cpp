@@ -68,3 +68,54 @@ TEST(StrayStates, FailedRemovalReturnsItsError) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+#include "fs/flaky_disk_test.hpp"
+
+namespace {
+
+Names remainingOf(const Names& names) {
+  fs::MemoryDisk disk;
+  fill(disk, names);
+  EXPECT_FALSE(snap::removeStrayStates(disk)) << "the disk has not failed";
+  return *disk.names();
+}
+
+// INV-SERVER-2
+TEST(StrayStates, AreKeptOnlyByTheirOwnSnapshot) {
+  EXPECT_EQ(remainingOf({"b.snap.db"}), Names()) << "no snapshot refers to b.snap.db";
+  for (const char* other : {"a.snap", "c.snap", "ab.snap", "bb.snap", "a.snap.broken",
+                            "b", "b.broken", "b.1.snap", "b.snap.bak", "b.snap.tmp",
+                            "b.snap.broken.old", "b.snap.db.broken"}) {
+    ASSERT_EQ(remainingOf({other, "b.snap.db"}), Names{other})
+        << other << " must stay, but is not the snapshot of b.snap.db";
+  }
+}
+
+TEST(StrayStates, AreRecognizedByTheirWholeNames) {
+  for (const Names& names :
+       {Names(),
+        Names{".db", "a.snap.db.tmp", "a.snap.old.db", "asnap.db", "db", "snap.db"},
+        Names{"a.snap", "a.snap.bak", "a.snap.db", "b.snap", "b.snap.db"},
+        Names{"a.snap", "a.snap.broken", "a.snap.db"},
+        Names{"a.db.1.snap", "a.db.1.snap.db", "b.snap.1.snap", "b.snap.1.snap.db"}}) {
+    EXPECT_EQ(remainingOf(names), names) << "none of these files is a stray state file";
+  }
+  EXPECT_EQ(
+      remainingOf({"a.snap.broken", "a.snap.db", "b.snap.db", "c.snap", "c.snap.db"}),
+      (Names{"a.snap.broken", "a.snap.db", "c.snap", "c.snap.db"}))
+      << "only b.snap.db has no snapshot";
+}
+
+TEST(StrayStates, AnyFailedCallReturnsItsError) {
+  for (std::size_t call = 0; call < 4; ++call) {
+    fs::FlakyDisk disk(call);
+    fill(disk.memory, {"a.snap.db", "b.snap.db", "c.snap.db"});
+    disk.arm();
+    ASSERT_EQ(snap::removeStrayStates(disk), std::errc::io_error)
+        << "the error of " << (call == 0 ? "names" : "remove")
+        << " must be returned, even if later calls succeed";
+  }
+}
+
+}  // namespace

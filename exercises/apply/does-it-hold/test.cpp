@@ -48,3 +48,73 @@ TEST(Holds, ForAMissingKey) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(Holds, ComparesZeroIfNoKeyIsFound) {
+  using Target = CompareTarget;
+  for (const char* end : {"", "z"}) {
+    for (const auto& [target, field] :
+         {std::pair(Target::Version, &Compare::version),
+          std::pair(Target::Create, &Compare::createRevision),
+          std::pair(Target::Mod, &Compare::modRevision),
+          std::pair(Target::Lease, &Compare::lease)}) {
+      for (const int n : {-1, 0, 1}) {
+        for (const auto& [result, expected] :
+             {std::pair(CompareResult::Equal, 0 == n),
+              std::pair(CompareResult::NotEqual, 0 != n),
+              std::pair(CompareResult::Less, 0 < n),
+              std::pair(CompareResult::Greater, 0 > n)}) {
+          Compare c{.result = result, .target = target, .key = "c", .rangeEnd = end};
+          c.*field = n;
+          ASSERT_EQ(holds(c), expected)
+              << (*end ? "the range is empty" : "the key is missing")
+              << ", so 0 must be compared with " << n << " (CompareTarget "
+              << static_cast<int>(target) << ", CompareResult "
+              << static_cast<int>(result) << ")";
+        }
+      }
+    }
+  }
+}
+
+TEST(Holds, NeverForTheValueIfNoKeyIsFound) {
+  for (const auto result : {CompareResult::Equal, CompareResult::NotEqual,
+                            CompareResult::Less, CompareResult::Greater}) {
+    for (const char* end : {"", "z"}) {
+      for (const char* value : {"", "1"}) {
+        ASSERT_FALSE(holds({.result = result,
+                            .target = CompareTarget::Value,
+                            .key = "c",
+                            .value = value,
+                            .rangeEnd = end}))
+            << "every value compare of a missing key or an empty range is false";
+      }
+    }
+  }
+}
+
+// INV-APPLY-1
+TEST(Holds, NotIfAnyOneKeyOfTheRangeFails) {
+  for (const std::string changed : {"a", "b", "c", "d"}) {
+    mvcc::Store kv;
+    for (const char* key : {"a", "b", "c", "d"}) kv.put(key, key == changed ? "x" : "");
+    Compare c{.target = CompareTarget::Value, .key = "a", .rangeEnd = "d"};
+    EXPECT_EQ(apply::holds(kv, c), changed == "d")
+        << "a, b and c must all equal the empty value, and only " << changed
+        << " differs";
+    c.result = CompareResult::NotEqual;
+    EXPECT_FALSE(apply::holds(kv, c)) << "NotEqual must hold for every key too";
+  }
+}
+
+TEST(Holds, ReadsExactlyTheNamedKeys) {
+  EXPECT_TRUE(holds({.key = "a", .version = 1})) << "without a rangeEnd, only a counts";
+  EXPECT_TRUE(holds({.target = CompareTarget::Value, .key = "b", .value = "2"}))
+      << "the current value of b is 2";
+  EXPECT_TRUE(holds({.key = "aa", .version = 2, .rangeEnd = std::string(1, '\0')}))
+      << "b is the only key from aa on, and has version 2";
+}
+
+}  // namespace

@@ -41,3 +41,52 @@ TEST(Covers, ARangeWithoutAnUpperBound) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Five keys divide all keys into five pieces, numbered from 0.
+Interval piecesFrom(unsigned first, unsigned last) {
+  const std::array<std::string, 5> keys = {"", "a", std::string("a\0", 2), "ab",
+                                           "\xff\xff"};
+  return last == 4 ? Interval{keys[first]} : Interval{keys[first], keys[last + 1]};
+}
+
+// Each bit of `pieces` permits one piece.
+auth::RangeSet roleWith(unsigned pieces) {
+  std::vector<Interval> intervals;
+  for (unsigned i = 0; i < 5; ++i) {
+    if (pieces >> i & 1U) intervals.push_back(piecesFrom(i, i));
+  }
+  return auth::RangeSet(intervals);
+}
+
+// INV-AUTH-2
+TEST(Covers, ExactlyTheRangesWhosePiecesAreAllPermitted) {
+  for (unsigned bits = 0; bits < 32 * 32; ++bits) {
+    const auth::RangeSet one = roleWith(bits % 32), none, other = roleWith(bits / 32);
+    std::string permitted;
+    for (unsigned i = 0; i < 5; ++i)
+      permitted += (bits | bits / 32) >> i & 1U ? 'y' : 'n';
+    for (unsigned first = 0; first < 5; ++first) {
+      for (unsigned last = first; last < 5; ++last) {
+        ASSERT_EQ(auth::covers(std::array{&one, &none, &other}, piecesFrom(first, last)),
+                  permitted.find('n', first) > last)
+            << "pieces " << first << " to " << last
+            << " are wanted (see piecesFrom), and the roles together permit those marked "
+               "y: "
+            << permitted;
+      }
+    }
+  }
+}
+
+// INV-AUTH-2
+TEST(Covers, AnEmptyOrReversedIntervalLikeItsFirstKey) {
+  EXPECT_TRUE(isCovered({"b", "b"}) && isCovered({"b", "a"}))
+      << "the interval counts as the key b, which is permitted";
+  EXPECT_FALSE(isCovered({"m", "m"}) || isCovered({"m", "a"}))
+      << "the interval counts as the key m, which is not permitted";
+}
+
+}  // namespace

@@ -94,3 +94,53 @@ TEST(IntactMember, MayReceiveADelayedHeartbeatOfAnEarlierLeader) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// INV-SERVER-1
+TEST(OutdatedMember, LacksACommittedEntryOfAnyTerm) {
+  for (raft::Term term = 3; term <= 7; ++term) {
+    Member member;
+    member.acknowledge(6, 100);
+    ASSERT_TRUE(member.reportsLoss(term, 101) && Member().reportsLoss(term, 101))
+        << "the loss must be reported: the committed entry 101 was acknowledged in term "
+        << term << ", but the log ends at 100";
+  }
+}
+
+// INV-SERVER-1
+TEST(OutdatedMember, MayLackOnlyOneTerm) {
+  for (const raft::Index commit : {1U, 100U}) {
+    Member member;
+    member.acknowledge(4, 100);
+    ASSERT_TRUE(member.reportsLoss(5, commit) && Member().reportsLoss(5, commit))
+        << "the loss must be reported: the disk has term 4, and this process has not "
+           "acknowledged entry "
+        << commit << " in term 5";
+  }
+}
+
+// INV-SERVER-1
+TEST(OutdatedMember, MayHaveAnEmptyDisk) {
+  server::LossDetector detector(std::make_shared<raft::MemoryStorage>());
+  EXPECT_FALSE(detector.check({.type = MessageType::MsgHeartbeat, .term = 1}))
+      << "a new member has acknowledged nothing";
+  EXPECT_TRUE(detector.check({.type = MessageType::MsgHeartbeat, .term = 1, .commit = 1}))
+      << "the loss must be reported: entry 1 was acknowledged, but the log is empty";
+}
+
+TEST(IntactMember, MayAcknowledgeLessThanBeforeItsRestart) {
+  Member member;
+  member.acknowledge(4, 80);
+  ASSERT_FALSE(member.reportsLoss(4, 90))
+      << "the previous process may have acknowledged entry 90 in term 4";
+  ASSERT_FALSE(member.reportsLoss(5, 0)) << "a commit index of 0 proves nothing";
+  member.acknowledge(7, 80);
+  for (raft::Term term = 3; term <= 6; ++term) {
+    ASSERT_FALSE(member.reportsLoss(term, 100))
+        << "an acknowledgement in term 7 says nothing about term " << term;
+  }
+}
+
+}  // namespace

@@ -83,3 +83,60 @@ TEST(Slice, StartsNoPassWithoutACompaction) {
 
 }  // namespace
 }  // namespace mvcc
+
+// Tests added in release 1.5.0.
+namespace mvcc {
+namespace {
+
+TEST(Slice, EndsThePassExactlyAtItsLastRecord) {
+  for (std::size_t maxRecords = 1; maxRecords <= 7; ++maxRecords) {
+    for (const char* keys : {"abcabc", "abcabcaa"}) {
+      Store store = storeWith(keys);
+      (void)store.compact(7);
+      std::size_t slices = 1;
+      while (slices < 100 && store.compactSlice(maxRecords)) ++slices;
+      ASSERT_EQ(slices, (6 + maxRecords - 1) / maxRecords)
+          << "wrong number of slices for 6 records, with " << maxRecords << " per slice";
+      ASSERT_EQ(store.finishedCompactRev(), 7) << "the pass up to 7 has ended";
+    }
+  }
+}
+
+TEST(Slice, ContinuesInTheMiddleOfARevision) {
+  Store store = storeWith("");
+  store.together([&] {
+    for (const char* key : {"a", "b", "c", "d", "e"}) store.put(key, "1");
+  });
+  store.put("d", "2");
+  (void)store.compact(3);
+  for (int slice = 0; slice < 3; ++slice) store.compactSlice(2);
+  EXPECT_EQ(store.size(), 5) << "the pass must reach d, the fourth record of revision 2";
+  EXPECT_FALSE(store.isCompacting()) << "three slices of 2 visit all 6 records";
+}
+
+TEST(Slice, KeepsTombstonesOnlyAtTheRevisionOfThePass) {
+  Store store = storeWith("abc");
+  store.deleteRange({"a", "z"});
+  store.put("d", "6");
+  (void)store.compact(5);
+  for (int slice = 0; slice < 5; ++slice) {
+    ASSERT_TRUE(store.compactSlice(1)) << "the pass must visit 3 puts and 3 tombstones";
+  }
+  finish(store, 1);
+  EXPECT_EQ(store.size(), 4) << "d and the three tombstones of revision 5 must stay";
+  (void)store.compact(6);
+  finish(store, 1);
+  EXPECT_EQ(store.size(), 1) << "a pass up to 6 must remove the tombstones of revision 5";
+}
+
+TEST(Slice, EndsAPassWithoutRecords) {
+  for (const char* keys : {"", "aa"}) {
+    Store store = storeWith(keys);
+    (void)store.compact(1);
+    EXPECT_FALSE(store.compactSlice(1)) << "no record has a revision up to 1";
+    EXPECT_EQ(store.finishedCompactRev(), 1) << "a pass without records must end too";
+  }
+}
+
+}  // namespace
+}  // namespace mvcc

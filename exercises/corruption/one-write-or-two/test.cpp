@@ -111,3 +111,82 @@ TEST(Corruption, IsProvedByARecordAfterEntriesAndTheirHardState) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Records, each with its description.
+using Records = std::vector<std::pair<std::string, std::string>>;
+
+// Returns complete writes that can follow the valid part.
+std::vector<Records> singleWrites() {
+  const auto e = [](raftpb::Index i) {
+    return std::pair("entry " + std::to_string(i), entry(i));
+  };
+  const auto c = [](raftpb::Index i) {
+    return std::pair("commit " + std::to_string(i), commit(i));
+  };
+  return {{c(49), c(50), e(51), e(52), e(53), c(53)},
+          {c(49), e(50), e(51), {"new term", state({.term = 3, .commit = 51})}},
+          {c(49), c(50), {"new vote", state({.term = kTerm, .vote = 1, .commit = 50})}},
+          {c(49), c(50), {"new term", state({.term = 3, .commit = 50})}},
+          {c(49), c(50), {"snapshot", snapshot()}},
+          {c(49), c(50), {"metadata", metadata()}}};
+}
+
+// Calls `check` with the tail and its description, for every choice of lost records.
+void withAnyRecordsLost(const Records& write, bool keepsLast, const auto& check) {
+  const unsigned choices = 1U << (write.size() - (keepsLast ? 1 : 0));
+  for (unsigned lost = 0; lost < choices && !testing::Test::HasFailure(); ++lost) {
+    std::string tail, words;
+    for (std::size_t i = 0; i < write.size(); ++i) {
+      const bool isLost = lost >> i & 1U;
+      tail += isLost ? zeros() : write[i].second;
+      words += (i == 0 ? "" : ", ") + (isLost ? "zeros" : write[i].first);
+    }
+    check(tail, words);
+  }
+}
+
+TEST(TornWrite, MayLoseAnyOfItsRecords) {
+  for (const Records& write : singleWrites()) {
+    withAnyRecordsLost(write, false, [](const auto& tail, const auto& words) {
+      EXPECT_FALSE(isCorrupt(tail)) << "one write explains this tail: " << words;
+    });
+  }
+}
+
+TEST(Corruption, IsProvedByAnyRecordAfterTheEndOfAWrite) {
+  const Records later = {{"an entry", entry(54)},
+                         {"a hard state", state({.term = 3, .commit = 53})},
+                         {"a snapshot", snapshot()},
+                         {"metadata", metadata()}};
+  for (const Records& write : singleWrites()) {
+    withAnyRecordsLost(write, true, [&](const auto& tail, const auto& words) {
+      for (const auto& [name, next] : later) {
+        ASSERT_TRUE(isCorrupt(tail + next) && isCorrupt(tail + zeros() + next))
+            << "this is corruption: " << name
+            << " follows, directly or after zeros, the complete write: " << words;
+      }
+    });
+  }
+}
+
+TEST(Corruption, IsProvedAnywhereInTheTail) {
+  for (const std::string& gap : {std::string(), zeros()}) {
+    for (const std::string& alone : {snapshot(), metadata()}) {
+      ASSERT_TRUE(isCorrupt(commit(49) + entry(51) + gap + alone))
+          << "this is corruption: entries share no write with a snapshot or metadata";
+    }
+    for (const std::string& next : {commit(50), entry(51), snapshot()}) {
+      ASSERT_TRUE(isCorrupt(entry(50) + gap + commit(49) + next))
+          << "this is corruption: the first hard state after an entry ends its write";
+    }
+    ASSERT_TRUE(isCorrupt(commit(49) + gap + commit(50) + entry(52) + entry(53)))
+        << "this is corruption: entry 51 was written before the second hard state";
+  }
+  EXPECT_TRUE(isCorrupt(state({.term = 3, .vote = 1, .commit = 48}) + entry(51), 1))
+      << "this is corruption: a new term ends its write, even with the same vote";
+}
+
+}  // namespace

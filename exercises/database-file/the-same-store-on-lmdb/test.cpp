@@ -72,3 +72,81 @@ TEST_F(Save, DoesNotRewriteStoredRecords) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+backend::Rows recordsOf(const backend::Database& database) {
+  backend::Rows records;
+  for (const auto& [at, kv] : database.keys) records[at.encode()] = kv.encode();
+  return records;
+}
+
+// INV-DATABASE_FILE-1
+TEST(Reopened, HoldsExactlyTheRecordsOfEachSave) {
+  const fs::TestFolder folder;
+  mvcc::Store kv;
+  const auto isSaved = [&] {
+    backend::OnLmdb lmdb = *backend::OnLmdb::open(folder.path(), 1U << 20U);
+    const backend::Database now{.keys = kv.bucket()};
+    return !lmdb.save(now) && recordsOf(*lmdb.load()) == recordsOf(now);
+  };
+  for (const char* key : {"a", "b", "c", "b"}) kv.put(key, "x");
+  ASSERT_TRUE(isSaved()) << "all four records must be saved";
+  ASSERT_TRUE(isSaved()) << "a second save of the same state must change nothing";
+  (void)kv.compact(5);
+  ASSERT_TRUE(isSaved())
+      << "revision 3 must be erased, although the older revision 2 stays";
+  kv.put("b", "y");
+  (void)kv.compact(6);
+  ASSERT_TRUE(isSaved()) << "revision 6 must replace 5, the newest stored record";
+  kv.deleteRange({"a", "z"});
+  ASSERT_TRUE(isSaved()) << "all three tombstones of revision 7 must be saved";
+}
+
+TEST_F(Save, ErasesRecordsThatHaveNoSuccessor) {
+  put("a");
+  ASSERT_FALSE(save()) << "one record fits, so save must succeed";
+  ASSERT_FALSE(lmdb_.save({})) << "a state without records must be saved too";
+  EXPECT_EQ(found().keys.size(), 0U) << "a record that `now` lacks must be erased";
+}
+
+TEST_F(Save, UpdatesEveryBucketWithoutANewRecord) {
+  for (const backend::Rows& rows :
+       {backend::Rows{{"a", "1"}, {"b", "1"}}, backend::Rows{{"b", "2"}, {"c", ""}},
+        backend::Rows()}) {
+    ASSERT_FALSE(lmdb_.save({.buckets = {{"alarm", rows}, {"members", rows}}}))
+        << "a state without records must be saved too";
+    for (const char* name : {"alarm", "members"}) {
+      ASSERT_TRUE(found().buckets[name] == rows)
+          << "the bucket " << name << " must have exactly the saved rows";
+    }
+  }
+}
+
+// INV-DATABASE_FILE-1
+TEST_F(Save, KeepsTheOldRecordsIfARowDoesNotFit) {
+  put("a");
+  ASSERT_FALSE(save()) << "one record fits, so save must succeed";
+  const backend::Rows before = recordsOf(found());
+  put("a");
+  (void)now_.state.kv.compact(3);
+  backend::Database large = backend::databaseOf(now_);
+  large.buckets["meta"]["large"] = std::string(2U << 20U, 'x');
+  EXPECT_TRUE(lmdb_.save(large)) << "save must fail, because 2 MiB do not fit into 1 MiB";
+  EXPECT_TRUE(recordsOf(found()) == before)
+      << "a failed save must neither add nor erase a record";
+  EXPECT_TRUE(!save() && recordsOf(found()) == recordsOf(large))
+      << "the next save must make the changes that the failed save did not make";
+}
+
+TEST_F(Save, DoesNotRewriteRecordsAfterACompaction) {
+  put("a");
+  put("large", 600U << 10U);
+  put("a");
+  ASSERT_FALSE(save()) << "600 KiB fit into 1 MiB, so save must succeed";
+  (void)now_.state.kv.compact(4);
+  EXPECT_FALSE(save()) << "the large record stays, and must not be written again";
+}
+
+}  // namespace

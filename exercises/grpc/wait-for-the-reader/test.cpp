@@ -72,3 +72,80 @@ TEST(HandOut, APostponedCallIsAShortCall) {
 
 }  // namespace
 }  // namespace grpc::test
+
+// Tests added in release 1.5.0.
+namespace grpc::test {
+namespace {
+
+// Returns the frames of a new call, so that several calls can arrive together.
+std::string framesOfCall(ScriptedSession& client, const char* method) {
+  client.lastId += 2;
+  return ByHand::headers(client.lastId, method) +
+         ByHand::frame(ByHand::Data, 0, client.lastId, framed(method));
+}
+
+// Gives the client a backlog, and postpones `count` calls.
+void postponeCalls(ScriptedSession& client, int count) {
+  client.account->reserved = client.account->totals->limits.unread + 1;
+  for (int i = 0; i < count; ++i) {
+    const CallPtr call = client.start();
+    ASSERT_TRUE(call && call->postpone()) << "a backlog delays no new short call";
+    client.flush();
+  }
+}
+
+TEST(HandOut, ALongLivedCallIgnoresTheLimitOnShortCalls) {
+  ScriptedSession client(totalsOf({.maxShortCallsPerConnection = 1}));
+  const CallPtr inProgress = client.start();
+  EXPECT_TRUE(client.start("/long")) << "a long-lived call never waits for a short call";
+}
+
+TEST(HandOut, StartsAllCallsThatArriveTogether) {
+  for (const char* method : {"/long", "/short"}) {
+    ScriptedSession client(totalsOf({.maxShortCallsPerConnection = 20}));
+    std::string frames;
+    for (int i = 0; i < 20; ++i) frames += framesOfCall(client, method);
+    client.send(frames);
+    EXPECT_EQ(client.account->totals->calls.load(), 20U)
+        << "all 20 calls of " << method << " must start at once";
+  }
+}
+
+TEST(HandOut, StartsPostponedCallsUpToTheLimit) {
+  ScriptedSession client(totalsOf({.maxShortCallsPerConnection = 10}));
+  postponeCalls(client, 12);
+  client.account->reserved = 0;
+  client.flush();
+  EXPECT_EQ(client.account->totals->calls.load(), 10U)
+      << "the limit is 10, so exactly 10 of the 12 postponed calls must start";
+}
+
+TEST(HandOut, ServesTheThreeQueuesInOrder) {
+  ScriptedSession client(totalsOf({}));
+  postponeCalls(client, 2);
+  client.account->reserved = 0;
+  const std::string shortCall = framesOfCall(client, "/short");
+  client.send(shortCall + framesOfCall(client, "/long"));
+  for (const char* message : {"/long", "", "", "/short"}) {
+    const CallPtr call = client.next();
+    ASSERT_TRUE(call && call->request().message == message)
+        << "long-lived calls start first, then postponed calls, then short calls";
+  }
+}
+
+// While the server's buffers are full, one unread byte puts a client behind.
+TEST(HandOut, APostponedCallWaitsForAClientThatIsBehind) {
+  ScriptedSession client(totalsOf({}));
+  postponeCalls(client, 1);
+  Account& account = *client.account;
+  account.reserved = 0;
+  account.answers = 1;
+  account.totals->bytes += account.totals->limits.all + 1;
+  EXPECT_FALSE(client.next())
+      << "a postponed call must wait while isBehind(), even without a backlog";
+  account.answers = 0;
+  EXPECT_TRUE(client.next()) << "the postponed call starts when the client has read";
+}
+
+}  // namespace
+}  // namespace grpc::test

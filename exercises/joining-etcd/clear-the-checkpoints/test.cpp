@@ -38,3 +38,50 @@ TEST_F(EtcdArrives, TheScansEndWhenOneHasFoundNothing) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST_F(EtcdArrives, OneRoundClearsAllCheckpoints) {
+  leader_.state.leases[-1] = {.ttl = 1000, .remainingTtl = 1};
+  for (lease::Id id = 9; id < 1100; ++id) {
+    leader_.state.leases[id] = {.ttl = 1000, .remainingTtl = 1000};
+  }
+  leader_.at(100);
+  for (const auto& [id, lease] : leader_.state.leases) {
+    ASSERT_EQ(lease.remainingTtl, 0)
+        << "the checkpoint of lease " << id << " must be cleared in the first round";
+  }
+}
+
+TEST_F(EtcdArrives, AProposalIsRepeatedInEveryRoundUntilItIsApplied) {
+  leader_.grant(6, 1000, 0);
+  leader_.elect(0);
+  leader_.lessor.setPolicy({.writesCheckpoints = false});
+  leader_.state.leases.at(7).remainingTtl = 700;
+  for (int lost = 0; lost < 20; ++lost) {
+    ASSERT_EQ(leader_.round({.began = 100 * lost}, true), "7 has 0 ")
+        << "the checkpoint must be cleared after " << lost << " lost proposals";
+  }
+}
+
+TEST_F(EtcdArrives, EarlierProposalsOfTheRoundStay) {
+  leader_.state.leases.at(8).remainingTtl = 700;
+  EXPECT_TRUE(leader_.keepAlive(8, 100).starts_with("8 has 0 "))
+      << "a keep-alive has put lease 8 into `checkpoints`, so only append to the vector";
+  EXPECT_EQ(leader_.state.leases.at(7).remainingTtl, 0)
+      << "the checkpoint of lease 7 must be cleared in the same round";
+}
+
+TEST_F(EtcdArrives, TheScansEndWithoutLeasesAndCanResume) {
+  leader_.state.leases.clear();
+  leader_.at(100);
+  leader_.state.leases[8] = {.ttl = 1000, .remainingTtl = 1};
+  EXPECT_EQ(leader_.at(200), "") << "a scan that finds no lease must end the scans too";
+  leader_.lessor.setPolicy({.writesCheckpoints = true});
+  leader_.at(300);
+  leader_.lessor.setPolicy({.writesCheckpoints = false});
+  EXPECT_EQ(leader_.at(400), "8 has 0 ") << "the scans resume after checkpoints were on";
+}
+
+}  // namespace

@@ -82,3 +82,86 @@ TEST(Update, IsNotRepeatedAfterALostResponse) {
 
 }  // namespace
 }  // namespace apiserver::test
+
+// Tests added in release 1.5.0.
+namespace apiserver::test {
+namespace {
+
+Result<std::string> reject(const Object&) {
+  return Error(Errc::Expired);
+}
+
+TEST(Update, ReturnsTheRevisionOfItsOwnWrite) {
+  Pods pods;
+  pods.put("web", "a");
+  pods.put("web", "b");
+  pods.putNode();
+  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("!"), {{"web", "a", 2}})),
+            "web=b!@5")
+      << "another key was written at revision 4, so the update of b has revision 5";
+  EXPECT_EQ(pods.etcd.takeCalls(), "Txn Txn ") << "a retry needs no extra read";
+}
+
+// The object is a at revision 2, b at 3, and a again at 4.
+TEST(Update, HasTheSameResultWithAnyCachedObject) {
+  for (const Object& cached : {Object{"web", "a", 2}, {"web", "b", 3}, {"web", "a", 4}}) {
+    Pods pods;
+    for (const char* data : {"a", "b", "a"}) pods.put("web", data);
+    const auto update = [&](const UpdateFunction& function) {
+      return pods.storage.guaranteedUpdate("web", function, cached);
+    };
+    ASSERT_EQ(wordsOf(update(append(""))), "web=a@4")
+        << "unchanged data gives the current object; cached: " << wordsOf(cached);
+    ASSERT_EQ(update(reject).error(), Errc::Expired)
+        << "the caller must receive the error of tryUpdate; cached: " << wordsOf(cached);
+    ASSERT_EQ(pods.etcd.revision(), 4) << "neither update may write";
+    pods.erase("web");
+    for (const UpdateFunction& each : {append(""), append("!"), UpdateFunction(reject)}) {
+      ASSERT_EQ(wordsOf(update(each)), "404 NotFound")
+          << "the object is deleted, although it is still cached";
+    }
+  }
+}
+
+TEST(Update, ChecksTheResultOfTryUpdateInARetryToo) {
+  Pods pods;
+  pods.put("web", "a");
+  pods.put("web", "b");
+  const Object stale{"web", "a", 2};
+  const auto setToB = [](const Object&) { return Result<std::string>("b"); };
+  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", setToB, stale)), "web=b@3")
+      << "another client has already written b, so the retry must write nothing";
+  EXPECT_EQ(wordsOf(pods.storage.update({"web", "c", 2}, stale)), "409 Conflict")
+      << "the caller must receive the error that tryUpdate returns in the retry";
+  EXPECT_EQ(pods.etcd.takeCalls(), "Txn Txn ")
+      << "a failed transaction returns the current object, so neither update needs a "
+         "read";
+}
+
+TEST(Update, ReturnsTheErrorOfItsFirstCallToEtcd) {
+  for (const auto& cached : {std::optional<Object>(), {Object{"web", "a", 2}}}) {
+    for (const UpdateFunction& each : {append(""), append("!"), UpdateFunction(reject)}) {
+      Pods pods;
+      pods.put("web", "a");
+      pods.etcd.nextError = base::Errc::DeadlineExceeded;
+      ASSERT_EQ(pods.storage.guaranteedUpdate("web", each, cached).error(),
+                base::Errc::DeadlineExceeded)
+          << "the caller must receive etcd's error, with or without a cached object";
+    }
+  }
+}
+
+TEST(Update, HasNoLimitOnRetries) {
+  Pods pods;
+  int writes = 0;
+  pods.etcd.beforeCall = [&, count = retryLimit()] {
+    if (writes == 150) return count();
+    pods.put("web", std::to_string(++writes));
+  };
+  const auto clear = [](const Object&) { return Result<std::string>(""); };
+  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", clear)), "web=@152")
+      << "the new data, which is empty, must be stored after 150 other writes";
+}
+
+}  // namespace
+}  // namespace apiserver::test

@@ -110,3 +110,135 @@ TEST(CarryOut, ReturnsTheErrorOfApply) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+#include "raftpb/codec.hpp"
+
+namespace {
+
+void discard(const Message&) {}
+
+// INV-RESTART-1
+TEST(CarryOut, WritesAVoteBeforeItSendsTheResponse) {
+  Follower follower;
+  (void)follower.node.step({.type = MessageType::MsgVote,
+                            .to = 2,
+                            .from = 1,
+                            .term = 2,
+                            .logTerm = 1,
+                            .index = 2});
+  int sent = 0;
+  (void)carryOut(follower.node, follower.member, [&](const Message&) {
+    ++sent;
+    follower.disk.powerCuts([](fs::MemoryDisk& after) {
+      snap::Found found;
+      (void)snap::DiskStorage::open(after, found, kSmall.segmentSize);
+      EXPECT_EQ(found.state.vote, 1U) << "the vote must be durable before the response";
+    });
+  });
+  EXPECT_EQ(sent, 1) << "the response must be sent exactly once";
+}
+
+TEST(CarryOut, ProcessesAReadyThatNeedsNoFsync) {
+  Follower follower;
+  ASSERT_EQ(follower.durableEntriesAtAcknowledgement(), 3U) << "entry 3 must be durable";
+  for (const raft::Index commit : {2U, 3U}) {
+    for (const char* context : {"a", "b", "c"}) {
+      (void)follower.node.step({.type = MessageType::MsgHeartbeat,
+                                .to = 2,
+                                .from = 1,
+                                .term = 2,
+                                .commit = commit,
+                                .context = context});
+    }
+    std::string sent;
+    (void)carryOut(follower.node, follower.member,
+                   [&](const Message& m) { sent += m.context.view(); });
+    EXPECT_EQ(sent, "abc") << "each of the three responses must be sent once, in order";
+    EXPECT_FALSE(follower.node.hasReady()) << "no Ready may be left";
+  }
+  EXPECT_EQ(follower.notes.save(), "tea\n") << "the committed entry must be applied once";
+  EXPECT_EQ(follower.member.config().storage->initialState().hardState.commit, 3U)
+      << "a Ready that changes only the commit index must be written too";
+}
+
+TEST(CarryOut, WritesAndAppliesALeadersSnapshot) {
+  Follower follower;
+  const raftpb::Snapshot snapshot{
+      .data = "tea\n",
+      .metadata = {.confState = {.voters = {1, 2}}, .index = 9, .term = 1}};
+  (void)follower.node.step({.type = MessageType::MsgSnap,
+                            .to = 2,
+                            .from = 1,
+                            .term = 1,
+                            .snapshot = std::make_shared<raftpb::Snapshot>(snapshot)});
+  (void)carryOut(follower.node, follower.member, discard);
+  EXPECT_EQ(follower.member.config().storage->lastIndex(), 9U)
+      << "a Ready with a snapshot but no entries must be written";
+  EXPECT_EQ(follower.notes.save(), "tea\n")
+      << "a Ready with a snapshot but no committed entries must be applied";
+}
+
+TEST(CarryOut, AppliesNothingAfterAFailedWrite) {
+  Follower follower;
+  (void)follower.node.step({.type = MessageType::MsgApp,
+                            .to = 2,
+                            .from = 1,
+                            .term = 2,
+                            .logTerm = 1,
+                            .index = 2,
+                            .entries = {{.term = 2, .index = 3, .data = "tea"}},
+                            .commit = 3});
+  follower.disk.failNextSync();
+  ASSERT_TRUE(carryOut(follower.node, follower.member, discard))
+      << "the write has failed, so its error must be returned";
+  EXPECT_EQ(follower.notes.save(), "") << "a Ready is applied only after it is written";
+  EXPECT_EQ(follower.node.status().applied, 2U)
+      << "advance must not report a Ready as done after a failed write";
+}
+
+TEST(CarryOut, SendsNothingWhenALeadersDiskHasFailed) {
+  Follower elected;
+  (void)elected.node.campaign();
+  (void)carryOut(elected.node, elected.member, discard);
+  (void)elected.node.step(
+      {.type = MessageType::MsgVoteResp, .to = 2, .from = 1, .term = 2});
+  elected.disk.failNextSync();
+  int sent = 0;
+  EXPECT_TRUE(carryOut(elected.node, elected.member, [&](const Message&) { ++sent; }))
+      << "the write of the new leader's first entry has failed";
+  EXPECT_EQ(sent, 0) << "a leader must send nothing after a failed write either";
+}
+
+TEST(CarryOut, AdvancesOnlyAfterApplyHasSucceeded) {
+  FailingSnapshots application;
+  Member member = *Member::open(application.disk, 1, application,
+                                {.snapshotCount = 1, .segmentSize = 4096});
+  raft::RawNode node(member.config());
+  node.bootstrap({{.id = 1}});
+  (void)carryOut(node, member, discard);
+  EXPECT_EQ(node.status().applied, 0U)
+      << "advance must not report a Ready as done unless apply has succeeded";
+}
+
+TEST(CarryOut, PassesAMembershipChangeToRaftAndBack) {
+  Follower follower;
+  const raftpb::ConfChange removal{.type = raftpb::ConfChangeType::ConfChangeRemoveNode,
+                                   .nodeId = 2};
+  (void)follower.node.step({.type = MessageType::MsgApp,
+                            .to = 2,
+                            .from = 1,
+                            .term = 2,
+                            .logTerm = 1,
+                            .index = 2,
+                            .entries = {{.type = raftpb::EntryType::EntryConfChange,
+                                         .term = 2,
+                                         .index = 3,
+                                         .data = marshal(removal)}},
+                            .commit = 3});
+  (void)carryOut(follower.node, follower.member, discard);
+  EXPECT_TRUE(follower.member.isRemoved())
+      << "the callback must return the members that applyConfChange returns";
+}
+
+}  // namespace

@@ -101,3 +101,51 @@ TEST_F(Member, IgnoresADelayedResponseToAnEarlierBatch) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// INV-SERVER-3
+TEST_F(Member, ReleasesEveryBatchWhoseReadIndexIsApplied) {
+  char name = 'a';
+  for (const raft::Index readIndex : {9U, 7U, 7U, 5U, 0U}) {
+    addRead(name++);
+    respond(ask(), readIndex);
+    if (HasFailure()) return;
+  }
+  EXPECT_EQ(apply(0), "e") << "read e must proceed: its read index is 0";
+  EXPECT_EQ(apply(8), "bcd") << "the reads with the indexes 7, 7 and 5 must proceed";
+  EXPECT_EQ(apply(8), "") << "a read must be called only once";
+  EXPECT_EQ(apply(9), "a") << "read a must proceed at index 9";
+}
+
+TEST_F(Member, ReleasesABatchWhileOtherReadsWait) {
+  addRead('a');
+  const base::Bytes first = ask();
+  addRead('b');
+  respond(first, 7);
+  const base::Bytes second = ask();
+  addRead('c');
+  ASSERT_EQ(apply(7), "a") << "read a must proceed while the request for b is in flight";
+  respond(second, 7);
+  ASSERT_EQ(apply(7), "b") << "read b must proceed, although no new entry was applied";
+  respond(ask(), 7);
+  EXPECT_EQ(apply(7), "c") << "read c must stay in next_ until its own request starts";
+}
+
+TEST_F(Member, UsesOnlyTheFirstResponseToItsOwnAttempts) {
+  respond("unknown", 1);
+  addRead('a');
+  const base::Bytes first = ask();
+  const base::Bytes second = reads.askAgain().value_or(base::Bytes());
+  (void)reads.askAgain();
+  respond("unknown", 1);
+  respond({}, 1);
+  EXPECT_EQ(apply(1), "") << "a response with an unknown or empty ID confirms nothing";
+  respond(second, 7);
+  respond(first, 9);
+  EXPECT_EQ(apply(7), "a") << "read a must proceed: its second attempt returned index 7";
+  EXPECT_EQ(apply(9), "") << "a second response must not release the read again";
+}
+
+}  // namespace

@@ -153,3 +153,96 @@ TEST(FailedFsync, IsReturnedAndDeletesNoFiles) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+#include "fs/flaky_disk_test.hpp"
+
+namespace {
+
+snap::Found foundOn(MemoryDisk& disk) {
+  snap::Found all;
+  (void)DiskStorage::open(disk, all, kSmall);
+  return all;
+}
+
+TEST(HardState, IsDurableWithAllEntriesWhenSaveReturns) {
+  for (const raft::Term term : {1U, 2U}) {
+    for (const auto& [last, commit] : {std::pair(7U, 7U), {9U, 7U}, {9U, 8U}, {9U, 9U}}) {
+      MemoryDisk disk;
+      DiskStorage storage = follower(disk);
+      const raftpb::HardState state{.term = term, .vote = term, .commit = commit};
+      raftpb::Entries entries;
+      for (raft::Index i = 8; i <= last; ++i)
+        entries.push_back({.term = term, .index = i});
+      ASSERT_FALSE(storage.save(state, entries, stateAt(7))) << "the disk has not failed";
+      bool isDurable = true;
+      disk.powerCuts([&](MemoryDisk& after) {
+        const snap::Found all = foundOn(after);
+        isDurable &= all.state == state && all.entries == entries;
+      });
+      ASSERT_TRUE(isDurable) << "term " << term << ", the vote, commit index " << commit
+                             << " and " << entries.size()
+                             << " entries must all be durable";
+    }
+  }
+}
+
+TEST(HardState, KeepsItsTermAndVoteAtEveryMoment) {
+  MemoryDisk disk;
+  DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
+  (void)storage.save({.term = 3, .vote = 2}, {});
+  bool isKept = true;
+  disk.afterEachChange([&] {
+    disk.powerCuts([&](MemoryDisk& after) {
+      const raftpb::HardState state = foundOn(after).state;
+      isKept &= state.term == 3 && state.vote == 2;
+    });
+  });
+  (void)storage.save({.term = 3, .vote = 2, .commit = 8},
+                     {{.term = 3, .index = 8, .data = std::string(600, 'x')}},
+                     stateAt(7));
+  EXPECT_TRUE(isKept) << "every power cut must leave term 3 and the vote for node 2";
+}
+
+TEST(OwnSnapshot, IsRecordedAndKeepsTheHardState) {
+  const raftpb::HardState saved{.term = 1, .vote = 1, .commit = 5};
+  for (const raftpb::HardState& state : {saved, raftpb::HardState()}) {
+    MemoryDisk disk;
+    ASSERT_FALSE(follower(disk).save(state, {}, stateAt(3))) << "the disk has not failed";
+    ASSERT_TRUE(foundOn(disk).state == saved)
+        << "a snapshot at 3 must not change the term, the vote or the commit index 5";
+    const auto records = wal::validSnapshotEntries(disk);
+    const wal::Snapshot expected{3, 1, stateAt(3).metadata.confState};
+    ASSERT_TRUE(records && records->back() == expected)
+        << "the WAL must record the snapshot's index, term and members";
+  }
+}
+
+TEST(OldFiles, AreDeletedUnlessACallFails) {
+  for (const auto& entries :
+       {raftpb::Entries(), raftpb::Entries{{.term = 1, .index = 31}}}) {
+    for (std::size_t call = 0;; ++call) {
+      fs::FlakyDisk disk(call);
+      DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
+      (void)storage.save({.term = 1, .commit = 10}, {}, stateAt(10));
+      (void)storage.save({.term = 1, .commit = 20}, {}, stateAt(20));
+      const auto oldNames = *disk.names();
+      disk.arm();
+      const base::Error error =
+          storage.save({.term = 1, .commit = 30}, entries, stateAt(30));
+      const bool keepsAll = std::ranges::includes(*disk.memory.names(), oldNames);
+      const std::string failed(disk.failedCall());
+      if (failed.empty()) {
+        ASSERT_FALSE(keepsAll)
+            << "the oldest snapshot must be deleted, with or without entries";
+        break;
+      }
+      ASSERT_EQ(error, std::errc::io_error)
+          << "the disk's call " << failed << " has failed, so its error must be returned";
+      ASSERT_TRUE(keepsAll || (failed != "write" && failed != "File::sync"))
+          << "no file may be deleted if " << failed << " fails";
+    }
+  }
+}
+
+}  // namespace

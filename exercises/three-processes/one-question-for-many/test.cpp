@@ -58,3 +58,54 @@ TEST(Ask, SendsNoRequestWithoutAWaitingRead) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(Ask, ChangesNothingWhileARequestIsInFlight) {
+  Reads reads(1);
+  int read = 0;
+  reads.add([&] { ++read; });
+  const auto requestId = reads.ask();
+  ASSERT_TRUE(requestId) << "no request is sent";
+  for (int i = 0; i < 20; ++i) {
+    ASSERT_FALSE(reads.ask()) << "a request is in flight, and ask must not repeat it";
+  }
+  reads.confirm({.index = 5, .requestCtx = *requestId});
+  reads.apply(5);
+  EXPECT_EQ(read, 1) << "the response to the request in flight must still count";
+}
+
+// INV-THREE_PROCESSES-2
+TEST(Ask, GivesEachBatchItsOwnRequest) {
+  Reads reads(1);
+  int read = 0;
+  std::vector<base::Bytes> earlier;
+  for (int batch = 0; batch < 20; ++batch) {
+    reads.add([&] { ++read; });
+    const auto requestId = reads.ask();
+    ASSERT_TRUE(requestId) << "no request is sent for batch " << batch;
+    for (const base::Bytes& id : earlier) reads.confirm({.index = 1, .requestCtx = id});
+    reads.apply(1);
+    ASSERT_EQ(read, 0) << "no attempt for an earlier batch may confirm this batch";
+    earlier.push_back(*requestId);
+    if (batch % 2 == 0) earlier.push_back(reads.askAgain().value_or(base::Bytes()));
+    reads.confirm({.index = 5, .requestCtx = *requestId});
+  }
+  reads.apply(5);
+  EXPECT_EQ(read, 20) << "confirmed reads must stay until their read index is applied";
+}
+
+TEST(Ask, CountsAsOneAttempt) {
+  Reads reads(1);
+  for (int batch = 0; batch < 2; ++batch) {
+    reads.add([] {});
+    ASSERT_TRUE(reads.ask()) << "no request is sent";
+    std::size_t attempts = 1;
+    while (attempts < 100 && reads.askAgain()) ++attempts;
+    ASSERT_EQ(attempts, Reads::kMostQuestions)
+        << "ask must leave exactly one ID in asked_";
+  }
+}
+
+}  // namespace

@@ -64,3 +64,53 @@ TEST(Frame, SharesTheLimitWithTheOtherFramesOfItsMessage) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Returns a buffer whose current message may use only `left` more bytes.
+Incoming withBytesLeft(std::size_t left) {
+  constexpr std::size_t kPiece = rafthttp::kMessageLimit / 1024;
+  const std::string piece = framed(std::string(kPiece - 8, 'x'));
+  Incoming in;
+  in.add(framed(std::string(kPiece - 8 - left, 'x')));
+  for (int frames = 1; in.frame() && frames < 1024; ++frames) in.add(piece);
+  return in;
+}
+
+TEST(Frame, MayUseTheLimitExactlyAndArriveByteByByte) {
+  for (const std::string& payload : {std::string(), std::string(300, '\0')}) {
+    const std::string stream = framed(payload);
+    Incoming in = withBytesLeft(stream.size());
+    for (std::size_t arrived = 0; arrived < stream.size(); ++arrived) {
+      ASSERT_FALSE(in.frame()) << "only " << arrived << " bytes have arrived";
+      ASSERT_FALSE(in.error()) << "the frame fits exactly, and must count only once";
+      ASSERT_EQ(in.rest().size(), arrived) << "exactly the complete frames are consumed";
+      in.add(stream.substr(arrived, 1));
+    }
+    ASSERT_TRUE(in.frame() == payload) << "a frame that fits exactly must be returned";
+    EXPECT_FALSE(in.frame() || in.error())
+        << "no further frame has arrived, so the limit is not exceeded";
+  }
+}
+
+TEST(Frame, IsRejectedIfItsLengthFieldMakesItTooLong) {
+  for (const auto& [left, size] : {std::pair(0U, 0U), {7U, 0U}, {8U, 1U}, {20U, 13U}}) {
+    Incoming in = withBytesLeft(left);
+    in.add(framed(std::string(size, 'x')).substr(0, 8));
+    ASSERT_TRUE(!in.frame() && in.error() == rafthttp::Errc::ExceedSizeLimit)
+        << "8 + " << size << " bytes must be rejected at once if " << left << " are left";
+    ASSERT_EQ(in.rest().size(), 8U) << "a rejected frame must not be consumed";
+  }
+}
+
+TEST(Frame, StaysValidUntilMoreBytesAreAdded) {
+  Incoming in;
+  in.add(framed("bread") + framed("honey"));
+  const auto first = in.frame();
+  const auto second = in.frame();
+  EXPECT_TRUE(first == "bread" && second == "honey")
+      << "both payloads must stay valid until the next add()";
+}
+
+}  // namespace

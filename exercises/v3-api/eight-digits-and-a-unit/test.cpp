@@ -33,3 +33,57 @@ TEST(Timeout, RejectsMalformedValues) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+TEST(Timeout, IsExactUpToAYear) {
+  const std::pair<const char*, std::chrono::nanoseconds> cases[] = {
+      {"0n", 0ns},
+      {"0H", 0h},
+      {"1H", 1h},
+      {"1S", 1s},
+      {"00000019S", 19s},
+      {"010m", 10ms},
+      {"8759H", 8759h},
+      {"8760H", 8760h},
+      {"525599M", 525'599min},
+      {"31535999S", 31'535'999s},
+      {"99999999m", 99'999'999ms},
+      {"99999999u", 99'999'999us},
+      {"99999999n", 99'999'999ns}};
+  for (const auto& [text, expected] : cases) {
+    ASSERT_TRUE(timeoutOf(text) == expected)
+        << text << " is a valid timeout of " << expected.count() << " nanoseconds";
+  }
+}
+
+// In 64 bits, the nanoseconds of 5124096H overflow to about 25 minutes.
+TEST(Timeout, IsLimitedBeforeItCanOverflow) {
+  for (const char* tooLong : {"8761H", "525601M", "2562048H", "5124096H", "99999999S"}) {
+    ASSERT_TRUE(timeoutOf(tooLong) == 365 * 24h)
+        << tooLong << " must be limited to 365 days, without an overflow";
+  }
+}
+
+TEST(Timeout, HasOnlyDigitsAndOneUnit) {
+  for (const char* malformed : {"+5m",        "-0m",
+                                " 5m",        "5 m",
+                                "5m ",        "5ms",
+                                "5mm",        "5m5",
+                                "xm",         "55",
+                                "0x5m",       "1e3m",
+                                "5:m",        "/5m",
+                                "5h",         "5U",
+                                "5N",         "0x",
+                                "99999999x",  "000000001n",
+                                "123456789H", "99999999999999999999S"}) {
+    EXPECT_FALSE(timeoutOf(malformed).has_value())
+        << '"' << malformed << "\" is not one to eight digits and a unit";
+  }
+  EXPECT_FALSE(timeoutOf({"5\0", 2}).has_value()) << "a zero byte is not a unit";
+  EXPECT_TRUE(timeoutOf({"5m7S", 2}) == 5ms)
+      << "the text 5m is valid, whatever follows the string_view in memory";
+}
+
+}  // namespace

@@ -42,3 +42,56 @@ TEST(Fragments, KeepTheOtherFields) {
 }
 
 }  // namespace
+
+// Tests added in release 1.5.0.
+namespace {
+
+// Returns events of the given sizes in bytes. Those of 200 bytes have a previous value.
+std::vector<etcdserverpb::Event> eventsOf(const std::vector<std::size_t>& sizes) {
+  std::vector<etcdserverpb::Event> events;
+  for (const std::size_t bytes : sizes) {
+    etcdserverpb::Event& event = events.emplace_back();
+    event.kv.value = std::string((bytes == 200 ? 100 : bytes) - 64, 'x');
+    if (bytes == 200) event.prevKv = event.kv;
+  }
+  return events;
+}
+
+// Splits one response for each watcher, with room for 300 bytes of events in a fragment.
+std::string split(const std::vector<std::size_t>& sizes, int watchers = 1) {
+  watch::Outbox outbox({.fragment = 364});
+  for (int id = 0; id < watchers; ++id) {
+    outbox.add({.id = id, .wantsFragments = true}, 2, eventsOf(sizes));
+  }
+  std::string words;
+  for (const auto& response : outbox.take()) {
+    for (const auto& event : response.events) {
+      words += std::to_string(watch::bytesOf({event})) + " ";
+    }
+    words += response.fragment ? "... " : "; ";
+  }
+  return words;
+}
+
+TEST(Fragments, CountTheSizeOfEachEvent) {
+  EXPECT_EQ(split({100, 100, 100}), "100 100 100 ; ") << "300 bytes fit exactly";
+  EXPECT_EQ(split({150, 151}), "150 ... 151 ; ") << "301 bytes do not fit";
+  EXPECT_EQ(split({200, 200}), "200 ... 200 ; ") << "an event's prevKv counts too";
+  EXPECT_EQ(split({70, 250, 80, 90, 130}), "70 ... 250 ... 80 90 130 ; ")
+      << "each fragment takes, in order, the events that fit into 300 bytes";
+}
+
+TEST(Fragments, HoldAnOversizedEventAlone) {
+  EXPECT_EQ(split({500}), "500 ; ") << "a single event is never split or dropped";
+  EXPECT_EQ(split({70, 500, 80, 90, 500}), "70 ... 500 ... 80 90 ... 500 ; ")
+      << "an event above the limit shares its fragment with no other event";
+}
+
+// INV-WATCH-1
+TEST(Fragments, LeaveEarlierResponsesUnchanged) {
+  EXPECT_EQ(split({70}, 2), "70 ; 70 ; ") << "each watcher must get its own response";
+  EXPECT_EQ(split({250, 70}, 2), "250 ... 70 ; 250 ... 70 ; ")
+      << "cut must not change the responses that are already in `out`";
+}
+
+}  // namespace
