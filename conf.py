@@ -68,5 +68,5 @@ copybutton_prompt_text = "$ "
 html_context = {"book_base": os.environ.get("BOOK_BASE", "/")}
 # Where mistakes are reported, as https://github.com/OWNER/NAME; empty where nobody knows.
 book_repository = os.environ.get("BOOK_REPOSITORY", "")
-# The address of the published site, which link previews need for their image.
-book_url = os.environ.get("BOOK_URL", "")
+# The address of the published site, for search engines and link previews.
+book_url = html_baseurl = os.environ.get("BOOK_URL", "").strip()

@@ -26,7 +26,7 @@ from book.common.terminal import Step, warn
 from book.cpp.stage_trees import stage_tree
 from book.etcd_source import checkouts
 from book.scenes import pictures, scenario_files
-from book.site import compressed, editions, player
+from book.site import compressed, editions, player, sitemap
 from book.wasm import bundle, compiler, core, products
 from weave import story
 from weave.digests import digest, digest_of_files
@@ -147,6 +147,7 @@ def build_site(
             _build_pages(SITE, DOCTREES, step_kind, fresh, None, level == Level.TEXT, background)
             if level >= Level.PAGES:
                 editions.build_selected(SITE, DOCTREES, step_kind, fresh)
+                sitemap.write(SITE)
         if level == Level.PUBLISHED:
             with step_kind("Compiling the live clusters and the exercise packs") as step:
                 products.make_all(step.at)

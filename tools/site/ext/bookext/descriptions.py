@@ -1,4 +1,4 @@
-"""Gives every page a meta description, and the Open Graph and Twitter tags for link previews."""
+"""Gives every page its title, description and tags for search engines and link previews."""
 
 from __future__ import annotations
 
@@ -9,6 +9,8 @@ from pathlib import Path
 from typing import Any
 
 from sphinx.application import Sphinx
+from sphinx.config import Config
+from sphinx.errors import ConfigError
 
 from weave.pages.words import N_, _
 
@@ -18,9 +20,14 @@ DEFAULT = N_("A book that rebuilds etcd's Raft library and server in C++, step b
 TITLE = N_("Raft, Step by Step: etcd's consensus engine, rebuilt and explained in C++")
 SCREENSHOT = Path(__file__).parents[2] / "readme-screenshot.png"
 IMAGE = "_static/preview.png"  # the screenshot's address in the English site
+NOINDEX = '<meta name="robots" content="noindex">\n'
+UNLISTED = ("404", "search")
 META = re.compile(r'<meta (?=[^>]*name="description")[^>]*?content="([^"]*)"[^>]*>\n?')
 PROMISE = re.compile(r'<p class="chapter-promise[^>]*>(.*?)</p>', re.DOTALL)
-PARAGRAPH = re.compile(r'<p(?: class="(?:older|untranslated)"[^>]*)?>(.*?)</p>', re.DOTALL)
+# The first alternative skips the paragraphs in a table's cells.
+PARAGRAPH = re.compile(
+    r'<table\b.*?</table>|<p(?: class="(?:older|untranslated)"[^>]*)?>(.*?)</p>', re.DOTALL
+)
 
 
 def _plain(html: str) -> str:
@@ -40,7 +47,7 @@ def description(body: str, metatags: str = "") -> str:
     does not merely lead into a listing or a picture."""
     if stated := META.search(metatags) or PROMISE.search(body):
         return _shortened(_plain(stated[1]))
-    paragraphs = (_plain(found[1]) for found in PARAGRAPH.finditer(body))
+    paragraphs = (_plain(found[1]) for found in PARAGRAPH.finditer(body) if found[1])
     long_enough = (text for text in paragraphs if len(text.encode()) >= MIN_LENGTH)
     complete = (text for text in long_enough if not text.endswith((":", "：")))
     return _shortened(next(complete, _(DEFAULT)))
@@ -68,12 +75,19 @@ def _add_tags(
 ) -> None:
     metatags, site = context.get("metatags", ""), app.config.html_title
     if pagename == app.config.root_doc:  # its first paragraph is the caption of a picture
-        title = context["front_title"] = site if "bookext.course" in app.extensions else _(TITLE)
+        title = context["full_title"] = site if "bookext.course" in app.extensions else _(TITLE)
         text = description("", metatags)
     else:
         title = _plain(context.get("title", ""))
         text = description(context.get("body", ""), metatags)
+        if pagename.startswith("chapters/") and not re.search("(?<![a-z])etcd", title + site):
+            context["full_title"] = _("{title} - etcd internals - {site}", title=title, site=site)
     added = tags(title or site, text, site, app.config.book_url)
+    if pagename in UNLISTED:
+        context["pageurl"] = None  # Sphinx's canonical address, from which the sitemap is made
+        added += NOINDEX
+    elif context.get("pageurl"):
+        added += f'<meta property="og:url" content="{escape(context["pageurl"])}">\n'
     context["metatags"] = META.sub("", metatags) + added
 
 
@@ -82,7 +96,13 @@ def _copy_image(app: Sphinx, exception: Exception | None) -> None:
         shutil.copyfile(SCREENSHOT, Path(app.outdir, IMAGE))
 
 
+def _check_address(app: Sphinx, config: Config) -> None:
+    if config.book_url and not config.book_url.startswith(("http://", "https://")):
+        raise ConfigError("BOOK_URL is not a complete address — start it with https://")
+
+
 def setup(app: Sphinx) -> None:
+    app.connect("config-inited", _check_address)
     app.add_config_value("book_url", "", "html")
     app.connect("build-finished", _copy_image)
     app.connect("html-page-context", _add_tags)

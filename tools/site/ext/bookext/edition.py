@@ -101,6 +101,8 @@ def configure(app: Sphinx, config: Config) -> None:
         [path for path in common if path.exists()], current.directory
     )
     config.language = current.language
+    if config.html_baseurl:
+        config.html_baseurl = posixpath.join(config.html_baseurl, current.folder)
     # Translators: the site's name, in the sidebar and in every page's title for search engines
     config.html_title = _("Raft, Step by Step")
     config.locale_dirs = []  # disables Sphinx's own translation, which translating.py replaces
@@ -181,6 +183,7 @@ def localize_page(page: str, pagename: str, current: Edition) -> str:
     page = ADDRESS.sub(redirect, page)
     page = BETWEEN_TAGS.sub(lambda found: _(found[1]) if found[1] else found[0], page)
     english = posixpath.relpath(f"/{pagename}.html", f"/{current.folder}/{folder}")
+    page = switch.with_alternates(page, f"{current.folder}/{pagename}.html", current)
     return switch.linked(page, english, "en", "English")
 
 

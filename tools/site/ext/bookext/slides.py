@@ -168,7 +168,7 @@ def page(title, body, metatags, language="en", own_sheets=()):
     return (
         f'<!doctype html><html lang="{language.replace("_", "-")}"><head><meta charset="utf-8">'
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
-        f"<title>{escape(title)}</title>{metatags}"
+        f"<title>{escape(title)}</title>{metatags}{descriptions.NOINDEX}"
         f'<link rel="icon" href="../_static/favicon.svg">{sheets}</head><body>'
         f'<div class="reveal"><div class="slides">{body}</div></div>'
         f'<p class="s-print-hint" hidden>{hint} <code></code></p>'

@@ -35,3 +35,8 @@ def test_a_published_site_has_a_preview_image() -> None:
     for url in ("https://example.org/raft", "https://example.org/raft/"):
         tags = descriptions.tags("A", "B", "Book", url)
         assert '"og:image" content="https://example.org/raft/_static/preview.png"' in tags
+
+
+def test_a_table_cell_does_not_describe_a_page() -> None:
+    table = '<table class="a"><td><p>want to write only a state machine, and no more</p></table>'
+    assert descriptions.description(table + FIRST).startswith("The first paragraph")
