@@ -11,7 +11,8 @@ from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.paths import ROOT
-from book.etcd_source import checkouts, declarations, ranges, references, source
+from book.common.terminal import warn
+from book.etcd_source import checkouts, declarations, older, ranges, references, source
 from weave.errors import WeaveError
 from weave.etcd import facts, origins
 from weave.lint import literals
@@ -39,6 +40,10 @@ def check(context: Context) -> Outcome:
     found = declarations.Declarations(etcd).find_origins(chapters)
     if context.rewrite:
         origins.record(ROOT, found)
+        try:
+            older.rewrite(ROOT, etcd, stated)
+        except checkouts.Unavailable as reason:
+            warn(f"the comparison with older releases was not updated, because {reason}")
     outcome = verify(ROOT, stated, etcd, linked, rewrite=context.rewrite)
     if outcome.ok and origins.recorded(ROOT) != found:
         return broken(f"{origins.RECORD} is out of date; run {facts.REWRITE}")

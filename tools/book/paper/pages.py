@@ -13,6 +13,7 @@ from weave.etcd import links
 
 SCREEN_ONLY = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
+    "small.etcd-releases",
     "a.write-it-link",
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
     "raft-recall",

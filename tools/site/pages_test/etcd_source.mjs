@@ -148,6 +148,15 @@ await visit("a note opens its section with the file beside it", 1366, async (pag
   match(await page.innerText(MARKED), /^func .*stepWithWaitOption/);
 });
 
+await visit("the footer compares the function in view with older releases", 1366, async (page) => {
+  await page.goto(`${DOOR}?etcd=node.go`);
+  await page.click(".etcd-note:has(b:text-is('node.stepWithWaitOption')) a");
+  const older = page.locator(".etcd-older:has(b:text-is('node.stepWithWaitOption'))");
+  match(await older.getByText("3.6: same code").getAttribute("href"), /blob\/v3\.6\.0\//);
+  await page.locator('.etcd-line[data-n="200"]').evaluate((line) => line.scrollIntoView());
+  await older.waitFor({ state: "detached" });
+});
+
 // The small book has no pages of our source.
 for (const target of ["chapters", "source"].filter((folder) => existsSync(`${site}/${folder}`)))
   await visit(`a note's link to ${target}, and Back, keep the line`, 1440, async (page) => {

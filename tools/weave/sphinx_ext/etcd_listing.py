@@ -7,6 +7,7 @@ no page has to be read again when the download finishes.
 from __future__ import annotations
 
 from html import escape
+from pathlib import Path
 from typing import ClassVar
 
 from docutils import nodes
@@ -15,7 +16,7 @@ from sphinx.application import Sphinx
 from sphinx.util.osutil import relative_uri
 
 from weave.errors import WeaveError
-from weave.etcd import files, links, listing
+from weave.etcd import files, links, listing, releases
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
@@ -30,6 +31,7 @@ class ListingDirective(base.WeaveDirective):
         shown = listing.parse(self.arguments[0], self.options.get("without", ""))
         box = nodes.container(classes=["b-etcd"], listing=shown)
         self.set_source_info(box)
+        base.note_files(self.env, releases.RECORD)
         return [self.nested(box)]
 
 
@@ -40,8 +42,10 @@ def _row(number: int, html: str, is_gap: bool) -> str:
     return f'<span class="x-line x-ctx" data-n="{number}">{html}\n</span>'
 
 
-def figure(shown: listing.Listing, file: files.File, licence_uri: str) -> str:
-    """Returns the HTML of a listing, in the markup of our own excerpts."""
+def figure(shown: listing.Listing, file: files.File, licence_uri: str, older: str = "") -> str:
+    """Returns the HTML of a listing, in the markup of our own excerpts.
+
+    `older` is the HTML that compares the function with older releases."""
     link = shown.link
     html = dict(enumerate(file.excerpt(link), link.first))
     source = file.text.split("\n")
@@ -55,7 +59,7 @@ def figure(shown: listing.Listing, file: files.File, licence_uri: str) -> str:
     where = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
     return (
         f'<figure class="excerpt x-etcd" data-view="build" data-file="{link.path}">'
-        f'<figcaption><span class="x-where">{where}</span></figcaption>'
+        f'<figcaption><span class="x-where">{where}</span>{older}</figcaption>'
         f'<section class="x-code highlight"><pre tabindex="0" role="group" '
         f'aria-label="{link.location}"><code>{lines}</code></pre></section></figure>'
     )
@@ -69,9 +73,11 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
             continue
         shown = box["listing"]
         licence = relative_uri(f"{page}.html", links.LICENCE_ADDRESS)
+        verdicts = releases.verdicts(Path(app.srcdir), "function", shown.function, shown.link.path)
+        older = releases.html(verdicts, _("The whole function in etcd"))
         try:
             file = files.read(repositories, shown.link.path)
-            box.insert(0, base.raw(figure(shown, file, licence)))
+            box.insert(0, base.raw(figure(shown, file, licence, older)))
         except WeaveError as error:
             base.logger.error("%s", error.at(f"{page}.rst", box.line), type="weave")
         _compare(box)

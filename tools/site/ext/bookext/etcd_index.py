@@ -15,9 +15,10 @@ from sphinx.util.docutils import SphinxDirective
 from bookext import etcd_mentions
 from bookext.etcd_mentions import Location, Name
 from bookext.nodes import raw
-from weave.etcd import links, origins
+from weave.etcd import links, origins, releases
 from weave.pages.words import _
 from weave.sphinx_ext import base
+from weave.story import ROOT
 
 INDEX = "docs/etcd-index"
 LINKING_PAGES = tuple(f"docs/reference/{page}" for page in ("flags", "metrics", "messages"))
@@ -38,6 +39,7 @@ class EtcdIndex(SphinxDirective):
     def run(self) -> list[nodes.Node]:
         if self.arguments[0] not in KINDS:
             raise self.error(f"the index has no such list; write one of {', '.join(KINDS)}")
+        base.note_files(self.env, releases.RECORD)
         rows = [line.partition(": ") for line in self.content if line]
         programs = {start: program for program, _colon, start in rows}
         if "" in programs:
@@ -71,7 +73,8 @@ def _row(name: Name, locations: list[Location], address: Address, mark: str) -> 
     numbers = ", ".join(
         link(location, str(chapter.number)) for location, chapter in chapters if chapter
     )
-    return f"<li>{code}{mark} <span>{numbers}</span></li>"
+    older = releases.html(releases.verdicts(ROOT, name.kind, name.text, name.path))
+    return f"<li>{code}{mark} <span>{numbers}</span>{older}</li>"
 
 
 def _sort_key(name: Name) -> str:

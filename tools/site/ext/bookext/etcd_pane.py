@@ -16,7 +16,7 @@ from sphinx.application import Sphinx
 from book.etcd_source import checkouts
 from bookext import entry_pages, etcd_notes, pane
 from weave.errors import WeaveError
-from weave.etcd import files, links
+from weave.etcd import files, links, releases
 from weave.files import write_if_changed
 from weave.sphinx_ext import base
 
@@ -46,9 +46,16 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     app.add_css_file("pane/etcd.css", priority=900)
 
 
-def _script(file: files.File) -> str:
+def _script(root: Path, file: files.File) -> str:
     licence = {"url": links.LICENCE_ADDRESS, "text": files.LICENCE}
-    data = json.dumps({"credit": file.credit, "licence": licence, "lines": file.lines()})
+    older = [
+        {**vars(one), "verdicts": list(map(vars, verdicts))}
+        for one in file.declarations()
+        if (verdicts := releases.verdicts(root, "function", one.name, file.path))
+    ]
+    data = json.dumps(
+        {"credit": file.credit, "licence": licence, "lines": file.lines(), "older": older}
+    )
     return f"(globalThis.BOOK_ETCD ??= {{}})[{json.dumps(file.path)}] = {data};\n"
 
 
@@ -81,7 +88,8 @@ def _write(app: Sphinx, exception: Exception | None) -> None:
         # The byte order mark tells a browser the encoding of a text file.
         write_if_changed(out / links.LICENCE_ADDRESS, "\ufeff" + _licence(repositories))
         for file in shown:
-            write_if_changed(out / links.SITE_FOLDER / f"{file.path}.js", _script(file))
+            script = _script(Path(app.srcdir), file)
+            write_if_changed(out / links.SITE_FOLDER / f"{file.path}.js", script)
 
 
 def setup(app: Sphinx) -> None:

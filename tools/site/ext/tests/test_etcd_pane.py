@@ -17,7 +17,7 @@ from bookext.etcd_mentions import REVIEW_SECTIONS
 from bookext.etcd_notes import TABLE, counterpart, parts, table
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
-from weave.etcd import files, links, listing
+from weave.etcd import files, links, listing, releases
 from weave.sphinx_ext import etcd_listing
 
 NODE = """// A made-up file: </script><img src=x onerror="fail()"> &amp; 你好
@@ -120,6 +120,8 @@ def book(tmp_path_factory):
     }.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text, "utf-8")
+    rows = {"function node.go node.stepWithWaitOption": ["same raft/old.go#L2-L9", "absent"]}
+    releases.record(root, rows)
     build(root, "site", "optional")
     return root
 
@@ -142,8 +144,10 @@ def test_the_site_has_the_exact_text_of_the_linked_files_and_their_licence(book)
 def test_a_listing_has_its_lines_and_credit(book):
     page = (book / "site/chapters/front-door.html").read_text("utf-8")
     figure = re.search(r'<figure class="excerpt x-etcd".*?</figure>', page, re.DOTALL)[0]
-    assert text(figure).endswith('Apache-2.0n.mailbox <- "<b>"\nif wait {\n  return 7\n}\n')
+    assert text(figure).endswith('n.mailbox <- "<b>"\nif wait {\n  return 7\n}\n')
     assert "The etcd Authors" in figure and 'href="../_static/etcd/LICENSE.txt"' in figure
+    assert "Apache-2.0" in figure
+    assert 'raft/blob/v3.6.0/old.go#L2-L9">3.6: same code</a> · 3.5: no such function' in figure
     assert '"walk-location">node.go:6–8<' in page
 
 

@@ -46,6 +46,17 @@
     );
   }
 
+  /** Returns what an older release has of a function, linked to its lines there. */
+  function verdict({ release, word, url }) {
+    const words = {
+      same: _("{release}: same code"),
+      differs: _("{release}: different code"),
+      absent: _("{release}: no such function"),
+    };
+    const text = words[word].replace("{release}", release);
+    return url ? make("a", { href: url }, text) : make("span", {}, text);
+  }
+
   /** Wraps the rows in blocks, which the browser lays out only when they come near the window. */
   function wrapInBlocks(rows) {
     let block = null;
@@ -65,7 +76,12 @@
     footer = make("footer", {});
     #path = ""; // of the file that is drawn
     #rows = [];
+    #older = make("p", { className: "etcd-older" });
     #wanted = null; // the latest request, which overrides one that is still loading
+
+    constructor() {
+      this.code.addEventListener("scroll", () => this.#showVerdicts());
+    }
 
     /** The number of the first line in view, or 0 if no file is shown. */
     get top() {
@@ -102,10 +118,25 @@
         this.#draw(place.path);
       }
       this.#mark(place);
+      this.#showVerdicts();
+    }
+
+    /** Shows the verdicts of the marked function while it is in view, or else of the top one. */
+    #showVerdicts() {
+      if (!this.#path) return;
+      const { top } = this;
+      const { first } = this.#wanted;
+      const marked = first >= top && this.#rows[first - 1]?.getBoundingClientRect();
+      const line = marked && marked.top < this.code.getBoundingClientRect().bottom ? first : top;
+      const { older } = globalThis.BOOK_ETCD[this.#path];
+      const found = older?.find((one) => one.first <= line && line <= one.last);
+      const parts = found ? [make("b", {}, found.name), ...found.verdicts.map(verdict)] : [];
+      this.#older.replaceChildren(...parts);
     }
 
     #say(...message) {
       this.#path = "";
+      this.#older.replaceChildren();
       this.code.replaceChildren(make("p", { role: "status" }, ...message));
     }
 
@@ -124,6 +155,7 @@
       globalThis.BOOK_WRITE_IT?.closeTwins(path, this.#rows);
       const licenceLink = make("a", { href: new URL(licence.url, site) }, licence.text);
       this.footer.replaceChildren(
+        this.#older,
         make("span", {}, `${credit} · `, licenceLink),
         make("a", { href: new URL("docs/go-for-cpp.html", edition) }, _("Go for C++ programmers")),
       );
