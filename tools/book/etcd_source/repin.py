@@ -58,6 +58,9 @@ def _report(found: Sequence[Reference], drift: Drift) -> None:
         before = ranges.lines(drift.old, old) if old.first else []
         diff = difflib.unified_diff(before, ranges.lines(drift.new, new) if new else [])
         print("".join(f"    {line.rstrip()}\n" for line in list(diff)[3:]))
+    for path in sorted({one.link.path for one in found}):
+        if (renamed := drift.path(Link(path))) != path:
+            print(f"{path} is now {renamed}, to judge by their similarity; check that.")
     count = sum(map(len, changed.values()))
     print(f"{len(found):,} references: {moved:,} only moved, {count:,} changed or gone.")
 

@@ -132,7 +132,9 @@ def test_moved_code_is_renumbered_everywhere_and_needs_no_acceptance(project, ca
     project.release(lines, file)
     project.move()
     assert project.texts() == book_for(lines, file)
-    assert " 0 changed or gone" in capsys.readouterr().out
+    report = capsys.readouterr().out
+    assert " 0 changed or gone" in report
+    assert (f"node.go is now {file}" in report) == (file != "node.go")
     assert not project.failures(rewrite=True)
 
 
