@@ -121,6 +121,7 @@ def test_template_sections_are_documented_in_the_same_order() -> None:
     headings = re.findall(r"^([^:\n]+).*\n-{3,}$", template, re.MULTILINE)
     documented = re.findall(r"^(\w.*)\n {3}\S", anatomy, re.MULTILINE)
     without_heading = {"Title and opening", "Opening scene", "Notes for teachers"}
+    without_heading.add("The first *In etcd* block")
     assert "The story" in headings
     assert headings == [section for section in documented if section not in without_heading]
 
