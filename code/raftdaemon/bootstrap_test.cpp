@@ -33,7 +33,7 @@ struct Start {
 
   void store(const server::Identity& identity, bool hasLog) {
     EXPECT_FALSE(server::saveIdentity(disk, identity));
-    if (hasLog) std::ignore = disk.create("0-0.wal");
+    if (hasLog) std::ignore = disk.create("0000000000000000-0000000000000000.wal");
   }
 
   void addPeer(const PeerScript& script) { peers.push_back(startPeer(script)); }
@@ -303,10 +303,12 @@ TEST(OwnPeerUrls, AreSortedAndSpelledAsInTheInitialCluster) {
 }
 
 TEST(HasRaftState, OnlyALogOrASnapshotCounts) {
-  for (const std::string name : {"identity", "0.wal.tmp", "0.wal", "0.snap"}) {
+  const std::string log = "0000000000000000-0000000000000000.wal";
+  const std::string snapshot = "0000000000000000-0000000000000000.snap";
+  for (const std::string& name : {std::string("identity"), log + ".tmp", log, snapshot}) {
     fs::MemoryDisk disk;
     ASSERT_TRUE(disk.create(name));
-    EXPECT_EQ(hasRaftState(disk), name == "0.wal" || name == "0.snap") << name;
+    EXPECT_EQ(hasRaftState(disk), name == log || name == snapshot) << name;
   }
 }
 

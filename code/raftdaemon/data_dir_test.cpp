@@ -25,7 +25,7 @@ TEST(Program, RaftetcdReopensItsDirectoryButRaftkvRejectsIt) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   fs::MemoryDisk disk;
   checkDataDirOwner(flagsOf("raftetcd"), disk);
-  ASSERT_TRUE(disk.create("0-0.wal"));
+  ASSERT_TRUE(disk.create("0000000000000000-0000000000000000.wal"));
   checkDataDirOwner(flagsOf("raftetcd"), disk);
   EXPECT_EXIT(checkDataDirOwner(flagsOf("raftkv"), disk), ExitedWithCode(1),
               "d belongs to raftetcd");
@@ -76,7 +76,7 @@ TEST(Program, BadProgramFileIsReportedWithItsCorrectContent) {
   GTEST_FLAG_SET(death_test_style, "threadsafe");
   const std::string remedy = ".*echo 'raftetcd 1' > d/program";
   fs::MemoryDisk disk;
-  ASSERT_TRUE(disk.create("0-0.wal"));
+  ASSERT_TRUE(disk.create("0000000000000000-0000000000000000.wal"));
   EXPECT_EXIT(checkDataDirOwner(flagsOf("raftetcd"), disk), ExitedWithCode(1),
               "d/program is missing" + remedy);
   const std::pair<const char*, std::string> cases[] = {{"", "empty"},

@@ -11,6 +11,7 @@
 #include "rafthttp/format.hpp"
 #include "rafthttp/incoming.hpp"
 #include "raftpb/codec.hpp"
+#include "wal/files.hpp"
 #include "wal/record.hpp"
 
 namespace raftdaemon {
@@ -59,7 +60,7 @@ Owner ownerOfMetadata(std::string_view metadata) {
 Owner ownerOfLog(fs::Directory& directory, const std::vector<std::string>& names) {
   Owner owner = Owner::Unknown;
   for (const std::string& name : names) {
-    if (!name.ends_with(".wal")) continue;
+    if (!wal::isOwnName(name, ".wal")) continue;
     const auto file = directory.open(name);
     const auto size = file ? (*file)->size() : file.error();
     auto bytes = size ? (*file)->read(0, *size) : size.error();
@@ -100,11 +101,11 @@ base::Result<Ownership> findOwner(fs::Directory& directory) {
   const auto has = [&](const char* name) {
     return std::ranges::binary_search(*names, name);
   };
-  const auto hasSuffix = [&](std::string_view suffix) {
-    return std::ranges::any_of(*names,
-                               [&](const auto& name) { return name.ends_with(suffix); });
+  const auto hasOwn = [&](std::string_view suffix) {
+    return std::ranges::any_of(
+        *names, [&](const auto& name) { return wal::isOwnName(name, suffix); });
   };
-  const bool hasLog = hasSuffix(".wal") || hasSuffix(".snap");
+  const bool hasLog = hasOwn(".wal") || hasOwn(".snap");
   // Earlier releases of raftkv could start inside etcd's directory, and have data there.
   const bool mayBeEtcds = !has("identity");
   const bool hasEtcdData = mayBeEtcds && has("member") && !readOldGuard(directory);
@@ -123,8 +124,8 @@ base::Result<Ownership> findOwner(fs::Directory& directory) {
   const Owner owner = ownerOfLog(directory, *names);
   if (owner == Owner::Etcd && mayBeEtcds) return Ownership{owner, "../snap/db"};
   if (owner != Owner::Unknown && owner != Owner::Etcd) return Ownership{owner};
-  if (hasSuffix(".snap.db")) return Ownership{Owner::RaftetcdOrWitness};
-  return Ownership{hasSuffix(".snap") ? Owner::RaftkvOrWitness : Owner::Unknown};
+  if (hasOwn(".snap.db")) return Ownership{Owner::RaftetcdOrWitness};
+  return Ownership{hasOwn(".snap") ? Owner::RaftkvOrWitness : Owner::Unknown};
 }
 
 base::Error saveOwner(fs::Directory& directory, std::string_view program) {

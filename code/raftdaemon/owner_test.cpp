@@ -21,9 +21,16 @@
 namespace raftdaemon::test {
 namespace {
 
+// Expands the abbreviation in a path such as "d/0.wal" to the name that a member writes.
+std::string withFullName(std::string path) {
+  const std::size_t at = path.find("0.");
+  if (at != path.npos) path.replace(at, 1, "0000000000000000-0000000000000000");
+  return path;
+}
+
 void createFiles(fs::Directory& directory, const std::string& names) {
   std::istringstream in(names);
-  for (std::string name; in >> name;) std::ignore = directory.create(name);
+  for (std::string name; in >> name;) std::ignore = directory.create(withFullName(name));
 }
 
 Flags flagsFor(Program program) {
@@ -150,7 +157,7 @@ TEST(ClaimDirectory, ReplacesTheOldGuardAndAlwaysLeavesOneAfterAPowerCut) {
       expectLike(outcomeOf([&] { checkDataDirOwner(flags, disk); }), "returned: ");
       EXPECT_FALSE(claimDirectory(flags, disk));
       disk.powerCuts([](fs::MemoryDisk& after) {
-        EXPECT_EQ(linesOf(*after.names()), "0.wal\nproxy\nraftkv.owner\n");
+        EXPECT_EQ(linesOf(*after.names()), withFullName("0.wal\nproxy\nraftkv.owner\n"));
       });
       writeOldGuard(disk);  // a rollback
     }
@@ -186,7 +193,7 @@ TEST(OverlookedData, RaftetcdRejectsEtcdsDataBesideItsOwn) {
                         const std::string& file) {
     return outcomeOf([&] {
       writeFile("d/program");
-      writeFile("d/" + own);
+      writeFile("d/" + withFullName(own));
       writeFile("d/member/" + file);
       rejectOverlookedData(flagsFor(program));
     });
@@ -239,7 +246,7 @@ TEST(OverlookedData, ANewDefaultDirectoryBesideAMembersDataIsRejected) {
   for (const auto& each : cases) {
     const auto start = [&each] {
       std::istringstream files(each.files);
-      for (std::string file; files >> file;) writeFile(file);
+      for (std::string file; files >> file;) writeFile(withFullName(file));
       program_invocation_short_name = const_cast<char*>("raftetcd");
       CommandLine line(std::string("--name m --data-dir=") + each.dataDir);
       const Flags flags = parseFlags(line.argc(), line.argv(), flagsFor(Program::Etcd));

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "snap/lost_end.hpp"
+#include "wal/files.hpp"
 
 namespace snap {
 namespace {
@@ -26,6 +27,36 @@ bool reaches(const raftpb::Entries& entries, const wal::Snapshot& snapshot) {
   };
   return std::ranges::any_of(entries, isLast);
 }
+#if STAGE >= SERVER
+
+auto ownSnapshotNames(const fs::Directory& directory) {
+  Result<std::vector<std::string>> names = directory.names();
+  if (!names) return names;
+  std::erase_if(*names, [](const std::string& name) {
+    return !wal::isOwnName(name, ".snap") && !wal::isOwnName(name, ".snap.db") &&
+           !wal::isOwnName(name, ".snap.broken");
+  });
+  return names;
+}
+
+// A view of a directory that lists only the member's snapshots and their state files.
+class OwnSnapshots final : public fs::Directory {
+ public:
+  using Name = std::string;
+
+  explicit OwnSnapshots(fs::Directory& all) : all_(all) {}
+
+  Result<std::vector<Name>> names() const override { return ownSnapshotNames(all_); }
+  Result<fs::FilePtr> open(const Name& name) override { return all_.open(name); }
+  Result<fs::FilePtr> create(const Name& name) override { return all_.create(name); }
+  Error rename(const Name& old, const Name& to) override { return all_.rename(old, to); }
+  Error remove(const Name& name) override { return all_.remove(name); }
+  Error sync() override { return all_.sync(); }
+
+ private:
+  fs::Directory& all_;
+};
+#endif
 
 }  // namespace
 
@@ -33,7 +64,7 @@ Result<DiskStorage> DiskStorage::create(fs::Directory& directory, std::string me
                                         std::uint64_t segmentSize) {
   const Result<std::vector<std::string>> names = directory.names();
   if (!names) return names.error();
-  const auto isSnapshot = [](const std::string& name) { return name.ends_with(kEnd); };
+  const auto isSnapshot = [](const auto& name) { return wal::isOwnName(name, kEnd); };
   if (std::ranges::any_of(*names, isSnapshot)) {  // snapshots without their WAL
     return std::make_error_code(std::errc::file_exists);
   }
@@ -71,7 +102,8 @@ Result<DiskStorage> DiskStorage::openKnown(
   });
   if (!log || !isComplete) return make_error_code(Errc::NoSnapshot);
 #if STAGE >= SERVER
-  if (const Error error = removeStrayStates(directory)) return error;
+  OwnSnapshots own(directory);
+  if (const Error error = removeStrayStates(own)) return error;
 #endif
   found = {std::move(contents.metadata), *std::move(snapshot), contents.state,
            std::move(contents.entries)};
@@ -111,7 +143,8 @@ Result<DiskStorage> DiskStorage::resume(fs::Directory& directory,
                                         std::uint64_t segmentSize) {
   Result<wal::Wal> log = wal::Wal::resume(directory, position, segmentSize);
   if (!log) return log.error();
-  if (const Error error = removeStrayStates(directory)) return error;
+  OwnSnapshots own(directory);
+  if (const Error error = removeStrayStates(own)) return error;
   return DiskStorage(directory, *std::move(log));
 }
 

@@ -57,7 +57,7 @@ base::Result<bool> hasLostItsEnd(fs::Directory& directory,
   if (!segments) return segments.error();
   const auto isAfter = [&](Index index) {
     return std::ranges::count_if(*names, [index](const std::string& name) {
-      return name.ends_with(kEnd) && indexOf(name) > index;
+      return wal::isOwnName(name, kEnd) && indexOf(name) > index;
     });
   };
   const auto newest = std::ranges::max_element(known, {}, &wal::Snapshot::index);

@@ -123,12 +123,12 @@ Result<raftpb::Snapshot> Snapshotter::loadSnap(const std::string& name) {
   return snapshot;
 }
 
-// Returns the names that end with `end`, newest first. Names sort by term and then by
+// Returns the names TERM-INDEX + `end`, newest first. Names sort by term and then by
 // index, and a later snapshot never has a lower term.
 Result<std::vector<std::string>> Snapshotter::snapNames(std::string_view end) const {
   Result<std::vector<std::string>> names = directory_->names();
   if (!names) return names;
-  std::erase_if(*names, [&](const std::string& name) { return !name.ends_with(end); });
+  std::erase_if(*names, [&](const auto& name) { return !wal::isOwnName(name, end); });
   std::ranges::reverse(*names);
   return names;
 }

@@ -139,7 +139,7 @@ Error removeStatesBefore(fs::Directory& directory,
   if (!names) return names.error();
   const std::string end = base::text(kEnd, kBeside);
   for (const std::string& name : *names) {
-    if (!name.ends_with(end) || name >= nameOf(snapshot)) continue;
+    if (!wal::isOwnName(name, end) || name >= nameOf(snapshot)) continue;
     if (const Error error = directory.remove(name)) return error;
   }
   return {};

@@ -53,7 +53,8 @@ void addStateChecksum(std::uint32_t checksum, std::string& bytes);
 Error checkState(fs::Directory& directory, const std::string& snapshot,
                  std::string_view bytes);
 
-/// Removes the state files that belong to no snapshot file.
+/// Removes the state files that belong to no snapshot file. Every NAME.snap.db in
+/// `directory` counts as a state file, so DiskStorage passes a view of its own files.
 Error removeStrayStates(fs::Directory& directory);
 #if STAGE >= SEAT
 

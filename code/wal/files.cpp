@@ -13,10 +13,10 @@ constexpr std::size_t kDigits = 16;
 constexpr std::string_view kEnd = ".wal";
 
 std::optional<Segment> read(std::string_view name) {
-  if (name.size() != 2 * kDigits + 1 + kEnd.size() || !name.ends_with(kEnd)) return {};
+  if (!isOwnName(name, kEnd)) return {};
   const auto number = readHex(name.substr(0, kDigits));
   const auto index = readHex(name.substr(kDigits + 1, kDigits));
-  if (name[kDigits] != '-' || !number || !index) return {};
+  if (!number || !index) return {};
   return Segment{*number, *index};
 }
 

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <compare>
+#include <cstddef>
 #include <cstdint>
 #include <optional>
 #include <string>
@@ -17,6 +18,17 @@ namespace wal {
 std::string hex(std::uint64_t number);
 /// Parses hexadecimal digits. Returns nullopt if `digits` is not a valid number.
 std::optional<std::uint64_t> readHex(std::string_view digits);
+
+/// Returns whether `name` is exactly hex(a) + "-" + hex(b) + `suffix`, as the names of a
+/// member's segments and snapshots are. The suffix alone does not identify those files,
+/// because an operator may save a backup such as "monday.snap" in the same directory.
+constexpr bool isOwnName(std::string_view name, std::string_view suffix) {
+  const auto isNumberAt = [name](std::size_t at) {
+    return name.substr(at, 16).find_first_not_of("0123456789abcdef") == name.npos;
+  };
+  return name.size() == 16 + 1 + 16 + suffix.size() && isNumberAt(0) && name[16] == '-' &&
+         isNumberAt(17) && name.ends_with(suffix);
+}
 
 /// The two numbers in the name of a segment file.
 struct Segment {

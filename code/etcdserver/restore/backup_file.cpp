@@ -12,6 +12,7 @@
 #include "bolt/error.hpp"
 #include "bolt/reader.hpp"
 #include "etcdserver/encoding/sha256.hpp"
+#include "wal/files.hpp"
 
 namespace etcdserver {
 namespace {
@@ -56,8 +57,8 @@ bool isMemberDatabase(std::string_view path) {
   const auto whole = std::filesystem::absolute(path, ignored).lexically_normal();
   const std::string name = whole.filename().string();
   if (name == "db") return whole.parent_path().filename() == "snap";
-  const std::size_t numbers = name.find_first_not_of("0123456789abcdef-");
-  return (numbers == 16 || numbers == 33) && name.substr(numbers) == ".snap.db";
+  const std::string withTerm = wal::hex(0) + "-" + name;  // etcd's names have no term
+  return wal::isOwnName(name, ".snap.db") || wal::isOwnName(withTerm, ".snap.db");
 }
 
 }  // namespace etcdserver

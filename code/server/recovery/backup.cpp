@@ -14,6 +14,7 @@
 #include "server/storage/formats.hpp"
 #include "server/storage/member.hpp"
 #include "server/storage/state.hpp"
+#include "wal/files.hpp"
 
 namespace server {
 namespace {
@@ -69,7 +70,7 @@ Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& appli
   if (!id) return id.error();
   const auto names = directory.names();
   if (!names) return names.error();
-  const auto isLog = [](const std::string& name) { return name.ends_with(".wal"); };
+  const auto isLog = [](const std::string& name) { return wal::isOwnName(name, ".wal"); };
   if (std::ranges::none_of(*names, isLog)) {  // or a new log would be created
     return make_error_code(std::errc::no_such_file_or_directory);
   }

@@ -41,8 +41,8 @@ Result<std::vector<SnapshotFile>> snapshotFilesIn(const fs::Directory& directory
   if (!names) return names.error();
   std::vector<SnapshotFile> files;
   for (const std::string& name : *names) {
-    const bool isSetAside = name.ends_with(text(snap::kEnd, kBroken));
-    if (!isSetAside && !name.ends_with(snap::kEnd)) continue;
+    const bool isSetAside = wal::isOwnName(name, text(snap::kEnd, kBroken));
+    if (!isSetAside && !wal::isOwnName(name, snap::kEnd)) continue;
     const auto term = wal::readHex(name.substr(0, 16));
     const auto index = wal::readHex(name.substr(name.find('-') + 1, 16));
     if (term && index) files.push_back({name, *term, *index, isSetAside});

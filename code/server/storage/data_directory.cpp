@@ -10,6 +10,7 @@
 #include <tuple>
 
 #include "fs/posix.hpp"
+#include "wal/files.hpp"
 
 namespace server {
 
@@ -38,7 +39,7 @@ base::Result<std::unique_ptr<fs::Directory>> makeDirectory(const std::string& pa
 bool hasRaftState(const fs::Directory& directory) {
   const auto names = directory.names();
   const auto holdsRaftState = [](const std::string& name) {
-    return name.ends_with(".wal") || name.ends_with(".snap");
+    return wal::isOwnName(name, ".wal") || wal::isOwnName(name, ".snap");
   };
   return names && std::ranges::any_of(*names, holdsRaftState);
 }
