@@ -18,8 +18,9 @@ FOURTH = "25c5b3bd562003753681d1e69ca2098e5852f091"  # the last release with ver
 FIFTH = "c5a26887acdb31e339128b10fa64cb55ad20017d"  # version 1.1.0
 SIXTH = "9c6e9bca0db7e2957cf8f925ea5c0e43676384f0"  # version 1.2.0
 SEVENTH = "1b5a9bb7437d58099b1a3fce4e82a9290ad56b29"  # version 1.3.0
+EIGHTH = "4e9d39b17ce75651043091982c64601623915ad7"  # version 1.4.0
 # The releases that have raftetcd and install headers.
-SINCE_SECOND = (SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH)
+SINCE_SECOND = (SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH)
 
 
 def program(commit: str = FIRST) -> Path | None:
