@@ -10,6 +10,7 @@ from functools import cache
 from pathlib import Path
 
 from docutils import nodes
+from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 from sphinx.util.rst import escape
 
@@ -27,6 +28,8 @@ from bookext import (
     reference,
     slides,
 )
+from bookext.fill_answers import Answer
+from weave.sphinx_ext import base
 from weave.trees.history import History
 
 TUTORIAL_OMISSIONS = re.compile(
@@ -130,6 +133,28 @@ def adapt_source(app, docname, source):
         source[0] = FRONT.format(title=title, line=line, chapters=chapters, extra_pages=extra_pages)
 
 
+def withhold_quotations(app: Sphinx, doctree: nodes.document) -> None:
+    """Edits the doctree rather than the HTML, so that the search index lacks the answers too."""
+    if chapter := base.chapter_of(app.env.docname):
+        history = base.history()
+        slugs = {each.slug for each in (chapter, *history.story.siblings(chapter))}
+        for exercise in (*(item.exercise for item in course().items), *course().later):
+            if exercise.kind == "fill" and exercise.chapter in slugs:
+                omit_quotations(doctree, Answer(exercise, history))
+
+
+def omit_quotations(node: nodes.Element, answer: Answer, in_branches: bool = False) -> None:
+    """Replaces the inline code that "Write it yourself" hides. Briefs and hints keep theirs."""
+    classes = {*node["classes"], *node.get("attrs", {}).get("class", "").split()}
+    if isinstance(node, nodes.literal):
+        if answer.is_quoted_by(node.astext(), in_branches):
+            node.replace_self(nodes.emphasis("", "(yours to write)"))
+    elif "exercise" not in classes:
+        for child in list(node.children):
+            if isinstance(child, nodes.Element):
+                omit_quotations(child, answer, in_branches or "b-branches" in classes)
+
+
 def unlink_missing(app, env, node, contnode):
     """Turns a link to a page outside the course into plain text.
 
@@ -152,5 +177,6 @@ def setup(app):
     app.add_directive("for-teachers", ForTeachers, override=True)
     app.connect("config-inited", configure)
     app.connect("source-read", adapt_source)
+    app.connect("doctree-read", withhold_quotations, priority=400)
     app.connect("missing-reference", unlink_missing, priority=900)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

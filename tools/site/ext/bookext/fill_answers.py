@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
-from functools import cached_property
+from functools import cached_property, partial
 from html import unescape
 
 from book.exercises.model import Exercise
@@ -59,6 +59,16 @@ class Answer:
             for s in self.symbols
             for line in self.history.text(self.stage, s.file).splitlines()[s.line : s.last_line]
         }
+
+    def is_quoted_by(self, code: str, in_branches: bool = False) -> bool:
+        """Whether inline code has a whole line of the answer, or in a table of branches a part."""
+        text = plain(code).rstrip(";")
+        is_part = in_branches and not text.isidentifier()
+        return any(
+            (len(line) >= MIN_QUOTED_CHARACTERS and line in text)
+            or (is_part and all(piece in line for piece in text.split("…")))
+            for line in self.lines
+        )
 
     def holds(self, stage: Stage | None, file: str, line: int) -> bool:
         return file in self.files and bool(
@@ -114,17 +124,11 @@ def mark_attempts(html: str, answer: Answer, attempts: Sequence[Attempt]) -> str
 
 
 def mark_quotations(html: str, answer: Answer) -> str:
-    """Marks inline code that has a whole line of the answer, or in a table of branches any part."""
-    long_lines = [line for line in answer.lines if len(line) >= MIN_QUOTED_CHARACTERS]
+    """Marks the inline code that quotes the answer."""
 
-    def whole(code: re.Match[str]) -> str:
-        text = _text(code[0])
-        is_quoted = not data(code[0], "answers") and any(line in text for line in long_lines)
-        return marked(code[0], answer if is_quoted else None)
+    def mark(code: re.Match[str], in_branches: bool = False) -> str:
+        is_quoted = answer.is_quoted_by(_text(code[0]), in_branches)
+        return marked(code[0], answer if is_quoted and not data(code[0], "answers") else None)
 
-    def part(code: re.Match[str]) -> str:
-        text = _text(code[0]).rstrip(";")
-        is_quoted = any(all(piece in line for piece in text.split("…")) for line in answer.lines)
-        return marked(code[0], answer if is_quoted and not text.isidentifier() else None)
-
-    return LITERAL.sub(whole, BRANCHES.sub(lambda table: LITERAL.sub(part, table[0]), html))
+    in_table = partial(mark, in_branches=True)
+    return LITERAL.sub(mark, BRANCHES.sub(lambda table: LITERAL.sub(in_table, table[0]), html))

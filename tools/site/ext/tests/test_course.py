@@ -2,6 +2,10 @@
 
 import sys
 from pathlib import Path
+from unittest.mock import Mock
+
+import pytest
+from docutils.core import publish_doctree
 
 EXT = Path(__file__).resolve().parents[1]
 ROOT = EXT.parents[2]
@@ -22,6 +26,37 @@ def test_no_exercise_is_answered_by_the_code_on_its_page():
                 continue
             code = handout_pages.shown_code(history, chapter.slug, [handout_pages.task(exercise)])
             assert not [a for a in handout.answers(exercise) if a in code], exercise.id
+
+
+QUOTATIONS = """
+The text has ``{line};``.
+
+.. list-table::
+   :class: b-branches
+
+   * - ``{line:.12}…``
+     - ``unrelated()``
+
+.. container:: exercise
+
+   A hint has ``{line}``.
+"""
+
+
+@pytest.mark.parametrize("is_later", [False, True])
+def test_inline_code_that_answers_a_fill_is_left_out(
+    is_later: bool, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    fill, history = model.find("elections/whom-to-vote-for"), History(ROOT)
+    line = max(course.Answer(fill, history).lines, key=len)
+    sheet = Mock(items=[Mock(exercise=fill)] * (not is_later), later=[fill] * is_later)
+    monkeypatch.setattr(course, "course", lambda: sheet)
+    monkeypatch.setattr(course.base, "history", lambda: history)
+    monkeypatch.setattr(course.base, "chapter_of", lambda _: history.story.chapter(fill.chapter))
+    doctree = publish_doctree(QUOTATIONS.format(line=line))
+    course.withhold_quotations(Mock(), doctree)
+    text, hint = doctree.astext().split("A hint")
+    assert line[:12] not in text and "unrelated()" in text and line in hint
 
 
 def test_only_a_kill_exercise_asks_the_student_for_a_test():
