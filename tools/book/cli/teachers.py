@@ -117,6 +117,14 @@ def grade(
         help="With --moodle: also replace marks that were set by hand and feedback that was "
         "edited. review.csv lists every replaced mark.",
     ),
+    mark: Optional[List[str]] = typer.Option(
+        None,
+        "--mark",
+        metavar="NAME=POINTS",
+        show_default=False,
+        help="With --submissions: set a submission's total by hand, which releases a withheld "
+        "mark. Can be repeated.",
+    ),
     similarity: Optional[Path] = typer.Option(
         None,
         "--similarity",
@@ -132,12 +140,23 @@ def grade(
 
     if overwrite_marks and not moodle:
         raise Refusal("--overwrite-marks requires --moodle", "add --moodle FILE")
+    if mark and not submissions:
+        raise Refusal("--mark requires --submissions", "add --submissions DIR")
     if submissions:
         if form not in ("table", "github") or hidden:
             batch.reject_formats()
         named, github = list(exercises or []), form == "github"
         graded = batch.run(
-            submissions, named, course, out, jobs, github, moodle, similarity, overwrite_marks
+            submissions,
+            named,
+            course,
+            out,
+            jobs,
+            github,
+            moodle,
+            similarity,
+            overwrite_marks,
+            mark or (),
         )
         raise typer.Exit(not graded)
     if course or jobs or moodle or similarity:

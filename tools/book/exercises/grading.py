@@ -22,7 +22,7 @@ from book.common import saved, terminal
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.exercises import github, hidden_tests, judge, migration, model, workspace
+from book.exercises import github, hidden_tests, judge, migration, model, releases, workspace
 from book.exercises.grades import Grade, plain, total
 from book.exercises.model import Edit, Exercise
 from book.setup import install
@@ -41,7 +41,7 @@ def grade(exercises: list[Exercise], hidden: Path | None = None) -> list[Grade]:
     for path in hidden_tests.unused(hidden) if hidden else ():
         terminal.warn(f"{shown(path)} is not a hidden test of any exercise, so it is not run")
     found = []
-    for exercise in exercises:
+    for exercise in (each.in_release(releases.DEFAULT) for each in exercises):
         found.append(_one(exercise, None))
         if hidden is not None and (place := hidden / exercise.id).is_dir():
             found.append(_one(exercise, place))
@@ -189,6 +189,8 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
         raise Refusal("there are no exercises to grade")
     install.ensure("exercise")
     grades = grade(chosen, hidden)
+    if any(each.started and each.exercise.release for each in grades):
+        terminal.line(release_advice("a course file for ./book grade --submissions"))
     if form == "github":
         tell_github(grades, out, f"{PRACTICE.name}/")
     elif form == "table":
@@ -196,6 +198,13 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
     else:
         _write(out or FILES[form], gradescope(grades) if form == "gradescope" else junit(grades))
         terminal.line(f"{total(grades)} points; results written to {shown(out or FILES[form])}")
+
+
+def release_advice(file: str) -> str:
+    return (
+        f"The tests and the partial credit are those of release {releases.DEFAULT}. For a new "
+        f'class, put `release = "{releases.current()}"` at the top of {file}.'
+    )
 
 
 def tell_github(grades: list[Grade], out: Path | None, folder: str = "") -> None:

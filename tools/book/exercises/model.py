@@ -5,19 +5,20 @@ from __future__ import annotations
 
 import re
 import tomllib
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from functools import lru_cache
 from pathlib import Path
 from typing import Any
 
 from book.common.paths import EXERCISES, PRACTICE, in_repository
 from book.common.refusal import Refusal
-from book.exercises import former_ids
+from book.exercises import former_ids, releases
 from weave import story
 from weave.errors import did_you_mean
 from weave.pages import exercise_files
 
 FILE = "exercise.toml"
+TESTS = "test.cpp"
 SCENARIO = "scenario.txt"
 CONVERSATION = "conversation.txt"  # what the nodes of a hunt say while the bug is in them
 HINTS = 3  # a nudge, where to look, almost
@@ -145,6 +146,13 @@ class Exercise:
         str, ...
     ] = ()  # the texts that say why a Predict's or Hunt's answer is right
     also_breaks: tuple[str, ...] = ()  # the other invariants that a Hunt's bug violates
+    release: releases.Release | None = None  # if set, the tests of later releases are left out
+
+    def in_release(self, release: releases.Release) -> Exercise:
+        """Returns the exercise with the tests of `release`, or itself if no test is newer."""
+        older = replace(self, release=release)
+        differs = (self.path / TESTS).is_file() and older.text(TESTS) != self.text(TESTS)
+        return older if differs else self
 
     @property
     def accepted_invariants(self) -> str:
@@ -165,7 +173,8 @@ class Exercise:
         return 10 * self.stars
 
     def text(self, name: str) -> str:
-        return (self.path / name).read_text(encoding="utf-8")
+        text = (self.path / name).read_text(encoding="utf-8")
+        return releases.tests_of(self.release, text) if self.release and name == TESTS else text
 
     def written_test(self, name: str) -> str:
         """The test that a reader of a Kill begins with, or the solution; what both begin with may

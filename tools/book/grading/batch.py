@@ -6,7 +6,7 @@ from __future__ import annotations
 import json
 import os
 import queue
-from collections.abc import Iterable
+from collections.abc import Iterable, Sequence
 from concurrent.futures import ThreadPoolExecutor, as_completed
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -17,10 +17,11 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import grading, model, solutions, workspace
 from book.exercises.checker import KILLS
-from book.exercises.grades import Grade
+from book.exercises.grades import Grade, plain
 from book.grading import (
     copies,
     lateness,
+    manual_marks,
     marks,
     node_build,
     node_marks,
@@ -60,6 +61,14 @@ class Batch:
     review: Review = field(default_factory=Review)
     unchanged: int = 0
     stopping: bool = False
+    sheet: worksheet.Worksheet | None = None
+    # Whether a doubt about late days withholds a mark depends on the student's points.
+    time_concerns: list[Concern] = field(default_factory=list)
+
+    def total(self, name: str, grades: list[Grade]) -> tuple[float, float]:
+        """Returns the points, which the teacher may have entered by hand, and the maximum."""
+        points, maximum = self.course.total(grades)
+        return (self.review.by_hand or {}).get(name, points), maximum
 
 
 def run(
@@ -72,6 +81,7 @@ def run(
     moodle: Path | None = None,
     compared: Path | None = None,
     overwrite_marks: bool = False,
+    by_hand: Sequence[str] = (),
 ) -> bool:
     """Grades the submissions, and returns whether all of them could be graded. With `github`, there
     is one submission, whose points the workflow shows. `moodle` is the assignment's grading
@@ -107,6 +117,8 @@ def run(
     course = lateness.for_class(
         course, sheet.persons(submitted) if sheet else people.identify_all(submitted)
     )
+    batch = Batch(course, out, sheet=sheet)
+    batch.review.by_hand = manual_marks.parse(by_hand, submitted, course)
     if compared:
         similarity.write(compared, course, found)
     box = sandbox.find()
@@ -114,14 +126,9 @@ def run(
         terminal.warn(warning)
     terminal.line(f"Sandbox: {box.name}")
     programs = prepare(course, box)
-    batch = Batch(course, out)
-    batch.review.add(*course.concerns, *review.submission_concerns(directory, found))
-    if not box.uses_bubblewrap and any(item.milestone for item in course.items):
-        problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
-        batch.review.add(Concern("", problem, "grade where bubblewrap works", withholds=False))
-    batch.review.add(
-        *lateness.concerns(course, submitted), *(sheet.concerns(submitted) if sheet else ())
-    )
+    if not course.release and not github:
+        terminal.line(grading.release_advice(shown(file) if file else "a course file (--course)"))
+    _review_class(batch, directory, found, box)
     workers = min(jobs or os.cpu_count() or 1, sandbox.MAX_SANDBOXES) if box.uses_bubblewrap else 1
     with terminal.Step(f"Grading {len(found)} submission{'s' * (len(found) != 1)}") as step:
         _grade_all(batch, found, programs, workers, step)
@@ -130,7 +137,8 @@ def run(
             step.note = f"{batch.unchanged} unchanged"
     write_if_changed(batch.out / TABLE, table(batch, submitted))
     for name, reason in batch.failed.items():
-        batch.review.add(Concern(name, f"not graded: {reason}", "fix the cause"))
+        remedy = "fix the cause, and run the command again"
+        batch.review.add(Concern(name, f"not graded: {reason}", remedy, settled_by_mark=False))
     terminal.line(
         f"The grades are in {shown(batch.out / TABLE)}; each student's feedback is in the same "
         "folder."
@@ -147,6 +155,33 @@ def run(
     return not batch.failed
 
 
+def _review_class(batch: Batch, directory: Path, found: list[Submission], box: Sandbox) -> None:
+    """Adds the concerns that are known before grading."""
+    course, names = batch.course, [each.name for each in found]
+    batch.review.add(*course.concerns, *review.submission_concerns(directory, found))
+    if not box.uses_bubblewrap and any(item.milestone for item in course.items):
+        problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
+        batch.review.add(Concern("", problem, "grade where bubblewrap works", withholds=False))
+    batch.time_concerns = list(lateness.concerns(course, names, bool(batch.sheet)))
+    batch.review.add(*(each for each in batch.time_concerns if not each.submission))
+    # Points that are entered by hand still need the right row of the worksheet.
+    for concern in batch.sheet.concerns(names) if batch.sheet else ():
+        batch.review.add(replace(concern, settled_by_mark=False))
+
+
+def _review_result(batch: Batch, submission: Submission, grades: list[Grade]) -> None:
+    name, course = submission.name, batch.course
+    matters = lateness.can_matter(course, name, grades)
+    for concern in batch.time_concerns:
+        if concern.submission == name:
+            batch.review.add(replace(concern, withholds=concern.withholds and matters))
+    batch.review.add(
+        *copies.concerns(submission, grades),
+        *marks.failing_with_full_marks(course, name, grades),
+        *(batch.sheet.resubmission(name, course, grades) if batch.sheet else ()),
+    )
+
+
 def _fill_worksheet(
     sheet: worksheet.Worksheet, batch: Batch, names: list[str], overwrite: bool
 ) -> None:
@@ -154,12 +189,13 @@ def _fill_worksheet(
         if name not in batch.rows or batch.review.withholding(name):
             batch.review.add(*sheet.withhold(name))
         else:
-            batch.review.add(*sheet.fill(name, batch.course, batch.rows[name], overwrite))
+            points, _ = batch.total(name, batch.rows[name])
+            batch.review.add(*sheet.fill(name, batch.course, batch.rows[name], overwrite, points))
     file = batch.out / MOODLE
     write_if_changed(file, sheet.text())
     if sheet.changed:
         terminal.line(
-            f"Upload {shown(file)} to Moodle to import the grades. "
+            f"Upload {shown(file)} to the assignment, with Moodle set to English. "
             f"Rows to change: {len(sheet.changed)} of {len(sheet.rows)}."
         )
     else:
@@ -292,7 +328,7 @@ def _grade_submission(
             return  # Ctrl-C has killed the test programs, so the marks are invalid
     else:
         batch.unchanged += 1
-    batch.review.add(*copies.concerns(submission, grades))
+    _review_result(batch, submission, grades)
     file, other = released, withheld
     if batch.review.withholding(submission.name):
         file, other = withheld, released
@@ -310,7 +346,10 @@ def _grade_submission(
     # No digest is stored if a grade is flagged for review, because the cause may have been a busy
     # machine; the next run then grades the submission again.
     inputs_digest = "" if any(grade.concern for grade in grades) else current
-    more = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
+    more: dict[str, object] = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
+    if (total := batch.total(submission.name, grades)) != batch.course.total(grades):
+        score = total[0] / total[1] * sum(grade.max_points for grade in grades)
+        more |= {"score": plain(score), "output": manual_marks.note(*total)}
     write_if_changed(file, grading.gradescope(grades, **more))
     other.unlink(missing_ok=True)
     batch.rows[submission.name] = grades
@@ -339,6 +378,7 @@ def _digest(
     terms = repr(
         (rules, course.free_days, course.budget(submission.name), course.late_loss, box.name)
     )
+    terms += str(course.release)
     project = [f"{i.seeds} {node_marks.grader_digest()}" for i in course.items if i.milestone]
     return digest(submission.digest(), terms, *(paper.digest for paper in programs), *project)
 
@@ -391,7 +431,9 @@ def table(batch: Batch, names: Iterable[str]) -> str:
         late = max((course.days_late(name, item) for item in course.items), default=0)
         left = [max(0, course.budget(name) - max(0, late - course.free_days)) for _ in budget]
         scores = [g.score for g in grades]
-        rows.append([name, *scores, late, *left, *course.total(grades), _notes_column(grades)])
+        total = batch.total(name, grades)
+        remark = _notes_column(grades) if total == course.total(grades) else "total set by --mark"
+        rows.append([name, *scores, late, *left, *total, remark])
     return spreadsheets.to_csv(rows)
 
 

@@ -21,7 +21,11 @@ HEADING = re.compile(rf"(?<![a-z\d-])[a-z\d-]+/[a-z\d-]+:(?:\s\S+){{1,20}}?:\s{P
 MARKER = re.compile(r"\[(?=(?:Automatic|End\s+of\s+automatic)\s+feedback)")
 FIRST_LINE = re.compile(rf"\[Automatic\s+feedback\s+for\s+the\s+(teacher's\s+)?mark\s+{POINTS}\]")
 LAST_LINE = re.compile(r"\[End\s+of\s+automatic\s+feedback,\s+format\s+2,\s+checksum\s+(\w{8})\]")
-LATE_NOTE = re.compile(r"days?\s+late:")
+LATE_DAYS = re.compile(r"(\d+)\s+days?\s+late:")
+# The notes at the end of an exercise's output, which depend on the course's rules.
+RULE_NOTES = re.compile(
+    rf"{LATE_DAYS.pattern}|(No p|P)artial credit:|This assignment gives|The page |Your teacher has"
+)
 APOSTROPHE = re.compile(r"&(#0*39|#x27|apos);")  # the entity that Moodle's export does not decode
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 
@@ -34,6 +38,7 @@ class Feedback:
     mark: float
     maximum: float
     text: str
+    by_hand: bool = False  # the teacher has replaced the grader's total
 
     @property
     def checksum(self) -> str:
@@ -42,7 +47,7 @@ class Feedback:
 
     def html(self, teachers_mark: bool) -> str:
         """`teachers_mark` says that the teacher has entered the same mark, and still owns it."""
-        label = "teacher's mark" if teachers_mark else "mark"
+        label = "teacher's mark" if teachers_mark or self.by_hand else "mark"
         return (
             f"<pre>[Automatic feedback for the {label} {self.mark} of {plain(self.maximum)}]\n"
             f"{_escaped(self.text)}"
@@ -77,8 +82,16 @@ class Comment:
             return LAST_LINE.findall(self.feedback) == [result.checksum]
         return _normalized(self.feedback).startswith(_normalized(result.text)) and all(
             len(line.findall(self.feedback)) == len(line.findall(result.text))
-            for line in (HEADING, LATE_NOTE)
+            for line in (HEADING, LATE_DAYS)
         )
+
+    def is_about_other_work(self, student: str, text: str) -> bool:
+        """Whether the checks of some exercise reported something else than in the feedback `text`.
+        Only feedback that is known to be free of the teacher's remarks can show that."""
+        if self.is_format_1 or self.is_edited(student):
+            return False
+        old, new = _reports(LAST_LINE.sub("", self.feedback)), _reports(text)
+        return any(old[name] != new[name] for name in old.keys() & new.keys())
 
     def graders_marks(self, maximum: float, out_of: float | None) -> list[float]:
         """Returns the values that the grader's earlier mark can have now. Moodle may or may not
@@ -98,6 +111,21 @@ def describe(grades: list[Grade]) -> str:
     first and the last line lose their opening bracket."""
     text = "\n".join(f"{g.name}: {g.score} of {plain(g.max_points)}\n{g.output}\n" for g in grades)
     return MARKER.sub("(", CONTROL.sub("", text))
+
+
+def late_days(text: str) -> int:
+    return max(map(int, LATE_DAYS.findall(text)), default=0)
+
+
+def _reports(text: str) -> dict[str, list[str]]:
+    """Returns the words of each exercise's report, sorted because mutants run in random order.
+    Hidden tests are left out, because a teacher may change them between two gradings."""
+    headings, found = list(HEADING.finditer(text)), {}
+    for heading, end in zip(headings, [*(each.start() for each in headings[1:]), len(text)]):
+        if "(hidden tests)" not in heading[0]:
+            report = RULE_NOTES.split(" ".join(text[heading.end() : end].split()))[0]
+            found[heading[0].partition(":")[0]] = sorted(map(_normalized, report.split()))
+    return found
 
 
 def parse(cell: str) -> Comment:

@@ -12,7 +12,7 @@ from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import grading, model
+from book.exercises import grading, model, releases
 from book.exercises.grades import Grade, plain
 from book.exercises.model import Exercise
 from book.grading import course_text, review, times, variant
@@ -35,6 +35,7 @@ LIST_DESCRIPTIONS = {
 }
 COURSE: dict[str, tuple[type, ...]] = {
     "title": (str,),
+    "release": (str,),
     "chapters": (list,),
     "later": (list,),
     "seed": (int,),
@@ -45,6 +46,7 @@ COURSE: dict[str, tuple[type, ...]] = {
     "partial": (bool,),
     "due": (datetime,),
     "times": (str,),
+    "extensions": (str,),
     "times_only_late": (bool,),
     "zone": (str,),
     "free_days": (int,),
@@ -86,6 +88,7 @@ class Item:
     hints: int = HINTS
     milestone: Milestone | None = None  # if the item is a milestone of the project
     seeds: range = milestones.SEEDS
+    release: releases.Release = releases.DEFAULT  # whose rule for partial credit applies
 
     @property
     def is_of_chapter(self) -> bool:
@@ -104,6 +107,7 @@ class Sheet:
     deadlines: tuple[datetime, ...]
     times: Times
     free_days: int
+    file: str = ""
 
     def costs(self, name: str) -> int:
         """Returns the number of days that this assignment takes from a student's budget."""
@@ -130,6 +134,7 @@ class Course:
     concerns: tuple[Concern, ...] = ()  # problems with the hidden tests
     variants: int = 1  # the version of the rules by which the seed varies exercises
     later: tuple[Exercise, ...] = ()  # of other sheets; the handout withholds their answers too
+    release: releases.Release | None = None  # as the course file names it
 
     def days_late(self, name: str, item: Item) -> int:
         """Returns the number of days that have begun since the item was due."""
@@ -158,6 +163,7 @@ def from_exercises(exercises: list[Exercise]) -> Course:
 
 def _plain_item(exercise: Exercise) -> Item:
     milestone = milestones.find(exercise.id) if exercise.kind == milestones.KIND else None
+    exercise = exercise.in_release(releases.DEFAULT)
     papers = (Paper(exercise),)
     return Item(exercise, papers, exercise.points, 0, bool(milestone), milestone=milestone)
 
@@ -176,6 +182,8 @@ def load(
     `extended_to` is the student's extension there. `worksheet` supplies extensions, and also the
     times if the course names no table."""
     data = _read(file)
+    if "release" in data:
+        data["release"] = course_text.release(data["release"], f"{shown(file)}: ")
     if due and "late_loss" in data:
         data.setdefault("due", due)
     submission_times = (
@@ -203,10 +211,11 @@ def load(
         data.get("minutes", 10),
         _chapters(file, data, items),
         data.get("late_budget", 0),
-        _earlier(file, data) if submitted_at is None else (),
+        _earlier(file, data, worksheet) if submitted_at is None else (),
         concerns=review.hidden_test_concerns(file, data, [item.papers for item in items]),
         variants=data.get("variants", 1),
         later=tuple(each for each in _later(file, data, everything) if each.id not in ids),
+        release=data.get("release"),
     )
 
 
@@ -241,6 +250,11 @@ def _check(
     file: Path, location: str, data: dict[str, Any], known: dict[str, tuple[type, ...]]
 ) -> None:
     for key, value in data.items():
+        if key in COURSE and key not in known:
+            raise Refusal(
+                f"{shown(file)}: {location}`{key}` applies to the whole course",
+                "move it above the first [[exercise]]",
+            )
         if key not in known:
             raise Refusal(
                 f"{shown(file)}: {location}`{key}` is unknown", did_you_mean(key, list(known))
@@ -282,7 +296,8 @@ def _item(
             f"{shown(file)}: {table['id']}: only a milestone of the project has `seeds`",
             "remove it",
         )
-    public = model.find(table["id"], everything)
+    release = data.get("release", releases.DEFAULT)
+    public = model.find(table["id"], everything).in_release(release)
     exercise = variant.for_seed(public, data.get("seed", 0), data.get("variants", 1))
     papers, points = [Paper(exercise)], table.get("points", exercise.points)
     if hidden := data.get("hidden"):
@@ -301,6 +316,7 @@ def _item(
         table.get("partial", data.get("partial", False)),
         table.get("due", data.get("due")),
         table.get("hints", data.get("hints", HINTS)),
+        release=release,
     )
 
 
@@ -339,8 +355,12 @@ def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> T
     if table:
         zone, only_late = _zone(file, data), data.get("times_only_late", False)
         found = times.load(saved.in_any_case(table), zone, deadlines, only_late)
+        if "extensions" in data:
+            found = times.with_extensions(
+                found, saved.in_any_case(file.parent / data["extensions"])
+            )
         granted = times.extensions(worksheet, zone) if worksheet and "times" in data else ()
-        return replace(found, extensions=found.extensions + granted)
+        return replace(found, unsaved=tuple(e for e in granted if e not in found.extensions))
     if deadlines:
         raise Refusal(
             f"{shown(file)}: `due` needs `times`",
@@ -350,7 +370,7 @@ def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> T
     return None
 
 
-def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
+def _earlier(file: Path, data: dict[str, Any], worksheet: Path | None) -> tuple[Sheet, ...]:
     """Reads the earlier assignments, skipping duplicates and the course file itself."""
     if data.get("earlier") and not data.get("late_budget"):
         raise Refusal(
@@ -358,12 +378,20 @@ def _earlier(file: Path, data: dict[str, Any]) -> tuple[Sheet, ...]:
             "set it to the number of late days allowed per term",
         )
     others = {(file.parent / str(name)).resolve() for name in data.get("earlier", [])}
-    parsed = {other: _read(other) for other in sorted(others - {file.resolve()})}
-    return tuple(
-        Sheet(
-            _deadlines(table),
-            (_times(other, table) or Times()).as_earlier(),
-            table.get("free_days", 0),
-        )
-        for other, table in parsed.items()
-    )
+    return tuple(_sheet(other, worksheet) for other in sorted(others - {file.resolve()}))
+
+
+def _sheet(file: Path, worksheet: Path | None) -> Sheet:
+    """Reads an earlier assignment. `worksheet` belongs to the assignment that is being graded."""
+    data = _read(file)
+    remedy = "save that sheet's own worksheet or table under a new name, and set `{}` to that name"
+    if _deadlines(data) and "times" not in data:
+        raise Refusal(f"{shown(file)}: an `earlier` sheet needs `times`", remedy.format("times"))
+    for key in ("times", "extensions"):
+        if worksheet and (file.parent / data.get(key, "")).resolve() == worksheet.resolve():
+            problem = (
+                f"{shown(file)}: `{key}` names the worksheet of the sheet that is being graded"
+            )
+            raise Refusal(problem, remedy.format(key))
+    found = (_times(file, data) or Times()).as_earlier()
+    return Sheet(_deadlines(data), found, data.get("free_days", 0), shown(file))

@@ -9,18 +9,37 @@ from datetime import tzinfo
 from typing import Any
 
 from book.common.refusal import Refusal
+from book.exercises import releases
 from book.grading import dates
 
 # Word processors and web pages substitute these characters.
 PASTED = str.maketrans("\u00a0\u202f\u2009“”„", '   """', "\u200b\ufeff")
 BARE_DUE = re.compile(r"""^([ \t]*due[ \t]*=[ \t]*)([^\s"'#][^"#\n]*)""", re.MULTILINE)
+# Without quotes, 1.5.0 is not TOML, and 1.10 is the number 1.1.
+BARE_RELEASE = re.compile(r"^(\s*release\s*=\s*)([vV]?\d[\w.,-]*)", re.MULTILINE)
 
 
 def parsed(text: str) -> dict[str, Any]:
-    """Parses TOML, and repairs the text only if it is invalid. Raises ValueError if that fails."""
+    """Parses TOML, and repairs the text if it is invalid. Raises ValueError if that fails."""
+    text = BARE_RELEASE.sub(r'\1"\2"', text)
     with suppress(tomllib.TOMLDecodeError):
         return tomllib.loads(text)
     return tomllib.loads(BARE_DUE.sub(r'\1"\2"', text.translate(PASTED)))
+
+
+def release(text: str, location: str) -> releases.Release:
+    """Reads the value of `release`. `location` begins the message of a Refusal."""
+    start, current = f"{location}`release` is {text!r}", releases.current()
+    remedy = f'write "{current}" for a new class, or remove the key to grade as {releases.DEFAULT}'
+    try:
+        found = releases.parse(text)
+    except ValueError:
+        raise Refusal(f"{start}, which is not a version number", remedy) from None
+    if found < releases.DEFAULT:
+        raise Refusal(f"{start}, but the oldest tests are those of {releases.DEFAULT}", remedy)
+    if found > current:
+        raise Refusal(f"{start}, but this book is release {current}", "update the book")
+    return found
 
 
 def resolve_due(table: dict[str, Any], zone: tzinfo | None, location: str) -> None:

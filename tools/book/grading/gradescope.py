@@ -70,6 +70,8 @@ def write(file: Path, archive: Path) -> None:
         temporary.rename(archive)
     finally:
         temporary.unlink(missing_ok=True)
+    if not course.release:
+        terminal.line(grading.release_advice(shown(file)))
     size = archive.stat().st_size / 1_000_000
     terminal.line(f"Wrote the autograder for {shown(file)} to {shown(archive)} ({size:.1f} MB).")
     terminal.line("Upload it under Configure Autograder, with Ubuntu 24.04 as the base image.")

@@ -21,7 +21,7 @@ from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import assistants, grades, solutions, steps, workspace
+from book.exercises import assistants, grades, grading, solutions, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
 from book.grading import kit, lateness, node_toolchains, origin, variant, workflow
@@ -64,6 +64,8 @@ def write(
             f"For a new class, add `variants = 2` to {shown(file)}, so that the seed changes every "
             "Predict exercise."
         )
+    if not course.release:
+        terminal.line(grading.release_advice(shown(file)))
     for concern in course.concerns:
         terminal.warn(str(concern))
     install.ensure("handout" if any(item.is_of_chapter for item in course.items) else "text")

@@ -3,11 +3,12 @@ students."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime
+from functools import partial
 
-from book.exercises.grades import plain
+from book.exercises.grades import Grade, plain
 from book.grading import people
 from book.grading.course import Course, Sheet
 from book.grading.people import Person
@@ -24,7 +25,7 @@ def for_class(course: Course, students: dict[str, Person]) -> Course:
     return replace(course, times=times, earlier=tuple(earlier))
 
 
-def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
+def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Concern]:
     """Yields the problems with the submission times. `course` comes from `for_class`, and `names`
     are the submissions."""
     times, deadlines = course.times, [item.due for item in course.items if item.due]
@@ -41,22 +42,74 @@ def concerns(course: Course, names: list[str]) -> Iterator[Concern]:
         _is_late(times, row, deadlines) for row in unclaimed
     )
     for name in names:
+        earlier = list(_budget_concerns(course, times, name, uses_moodle))
+        yield from earlier
         if any(row.readings for row in times.rows_of(name)):
-            yield from _row_concerns(times, name, deadlines)
+            factor = partial(course.late_factor, budget=0 if earlier else course.budget(name))
+            yield from _row_concerns(times, name, deadlines, factor)
         elif not absence_is_safe:
             remedy = "add a row; if the table lists only late work, set times_only_late = true"
             remedy = "correct the rows that match no submission" if times.only_late else remedy
             yield Concern(name, f"has no submission time in {times.table}", remedy)
-        if any(times.days_late(name, due) > course.free_days for due in deadlines):
-            for sheet in course.earlier:
-                yield from _earlier_concerns(sheet, name)
+        saved = replace(times, unsaved=())
+        if course.late_budget and any(
+            saved.days_late(name, due) != times.days_late(name, due) for due in deadlines
+        ):
+            problem = (
+                "has an extension that later sheets cannot see when they count the late budget"
+            )
+            remedy = "save this worksheet, and name it as `extensions` in the course file"
+            yield Concern(name, problem, remedy, withholds=False)
 
 
-def _row_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
+def can_matter(course: Course, name: str, grades: list[Grade]) -> bool:
+    """Whether the student has points that late days could cost, or may have cost."""
+    days = max(course.days_late(name, item) for item in course.items)
+    has_lost_all = not course.late_factor(days, course.budget(name))
+    return bool(course.late_loss) and (has_lost_all or any(grade.score for grade in grades))
+
+
+def _budget_concerns(
+    course: Course, times: Times, name: str, uses_moodle: bool
+) -> Iterator[Concern]:
+    """Yields the doubts about earlier sheets that could change the student's penalty now."""
+    submitted = [time for row in times.rows_of(name) for time in row.readings]
+    dues = {times.deadline(name, item.due) for item in course.items if item.due}
+    days = {times.days(time, due) for time in submitted for due in dues}
+    if max(days, default=0) <= course.free_days:
+        return
+    found, least, most = [], course.late_budget, course.late_budget  # days left in the budget
+    for sheet in course.earlier:
+        doubts = list(_earlier_concerns(sheet, name))
+        least -= course.late_budget if any(d.withholds for d in doubts) else sheet.costs(name)
+        is_known = sheet.times.has_all_extensions or sheet.times.extensions_of(name)
+        if uses_moodle and sheet.costs(name) and not is_known:
+            problem = f"was late in {sheet.times.table}, which lacks the extensions from Moodle"
+            remedy = (
+                f'save that sheet\'s worksheet, and put `extensions = "FILE.csv"` at the top of '
+                f"{sheet.file}; if Moodle granted none, name its `times` file there"
+            )
+            doubts.append(Concern(name, problem, remedy))
+        most -= 0 if any(d.withholds for d in doubts) else sheet.costs(name)
+        found += doubts
+    least, most = max(0, least), max(0, most)
+    matters = any(course.late_factor(n, least) != course.late_factor(n, most) for n in days)
+    yield from (each for each in found if matters or not each.withholds)
+
+
+def _row_concerns(
+    times: Times,
+    name: str,
+    deadlines: Sequence[datetime],
+    effect: Callable[[int], float] = float,
+) -> Iterator[Concern]:
+    """`effect` converts late days to the value on which the mark depends."""
     rows, shared = [row for row in times.rows_of(name) if row.readings], False
     deadlines = [times.deadline(name, due) for due in deadlines]
-    if any(_is_late(times, row, deadlines) for row in rows):
-        yield from _extension_concerns(times, name)
+    days = {times.days(time, due) for row in rows for time in row.readings for due in deadlines}
+    if any(days):
+        matters = effect(max(days)) != effect(0)
+        yield from (replace(each, withholds=matters) for each in _extension_concerns(times, name))
     for row in rows:
         if others := [other for other in times.owners(row) if other != name]:
             problem = f"the row {row.label} in {times.table} also matches {', '.join(others)}"
@@ -71,7 +124,8 @@ def _row_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Ite
         ):
             problem = f"the time in {times.table} {row.ambiguity}, which affects the late days"
             remedy = SET_ZONE if row.ambiguity == NO_ZONE else "write the time with its UTC offset"
-            yield Concern(name, problem, remedy)
+            effects = ({effect(times.days(at, due)) for at in row.readings} for due in deadlines)
+            yield Concern(name, problem, remedy, any(len(each) > 1 for each in effects))
     if len({row.person.participant for row in rows} - {""}) > 1:
         problem = f"matches several participants in {times.table}"
         yield Concern(name, problem, "remove the rows of the other participants")

@@ -5,13 +5,13 @@ from __future__ import annotations
 import random
 import tempfile
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
 from pathlib import Path
 
 from book.common.saved import printable
-from book.exercises import judge
-from book.exercises.grades import Grade
+from book.exercises import judge, releases
+from book.exercises.grades import Grade, plain
 from book.exercises.model import Exercise
 from book.grading import copies, credit, node_marks, node_sources, step_attempt, submissions
 from book.grading import prepared as prepared_in
@@ -19,11 +19,13 @@ from book.grading.attempt import Attempt
 from book.grading.course import Course, Item
 from book.grading.invalid_submission import REFUSED, InvalidSubmission
 from book.grading.prepared import Paper, Prepared
+from book.grading.review import Concern
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
 from book.teaching import milestones
 
 NOT_STARTED = "not started"
+MIN_DEDUCTION = 0.01  # points; rounding would undo a smaller deduction
 
 
 @dataclass(frozen=True)
@@ -51,15 +53,29 @@ def check_answer(
         return judge.judge(paper.exercise, files, test=paper.test, mutants=mutants, build=build)
 
 
-def share(setup: GradingSetup, result: judge.Verdict, partial: bool) -> float:
-    if result.passed or not partial or not setup.scored_parts:
+def share(setup: GradingSetup, result: judge.Verdict, item: Item) -> float:
+    if result.passed or not item.partial or not setup.scored_parts:
         return float(result.passed)
     right = sum(result.parts.get(name, False) for name in setup.scored_parts)
-    # A prediction can fail by an extra line alone, and a scenario by breaking a rule that the
-    # starter keeps. Neither may get full points.
-    if not setup.prepared or setup.prepared.paper.exercise.kind == "compose":
+    # An answer can fail by breaking only a check that the starter passes. Release 1.4.0 deducted
+    # nothing for that from an answer in C++, and its courses keep their marks.
+    is_code = setup.prepared and setup.prepared.paper.exercise.kind != "compose"
+    if item.release > releases.DEFAULT or not is_code:
         right = min(right, len(setup.scored_parts) - 1)
     return right / len(setup.scored_parts)
+
+
+def failing_with_full_marks(course: Course, name: str, grades: list[Grade]) -> Iterator[Concern]:
+    """Lists the failing answers that lose no points, apart from any penalty for late days."""
+    items = (item for item in course.items for _ in item.papers)
+    for item, each in zip(items, grades, strict=True):
+        if each.passed or item.milestone or item.release > releases.DEFAULT:
+            continue
+        factor = course.late_factor(course.days_late(name, item), course.budget(name))
+        if 0 < each.score == plain(each.max_points * factor):
+            problem = f"{each.name} fails, but gets full marks, as in release {releases.DEFAULT}"
+            remedy = f'keep the mark; for a new class, set release = "{releases.current()}"'
+            yield Concern(name, problem, remedy, withholds=False)
 
 
 def _credit(
@@ -71,7 +87,7 @@ def _credit(
     sandbox: Sandbox,
 ) -> tuple[float, str]:
     """The share of the points, and a line that explains partial credit."""
-    fraction, exercise = share(setup, result, item.partial), item.exercise
+    fraction, exercise = share(setup, result, item), item.exercise
     if result.passed or not item.partial:
         return fraction, ""
 
@@ -86,7 +102,7 @@ def _credit(
         return fraction, ""
     setup = replace(setup, scored_parts=setup.scored_parts - credit.public_lines(exercise))
     return share(
-        setup, result, True
+        setup, result, item
     ), f"\n{credit.explain_credit(exercise, setup.scored_parts, result)}"
 
 
@@ -184,6 +200,9 @@ def _item(
             fraction, explanation = _credit(item, paper, setup[paper], result, files, sandbox)
             feedback += explanation
             passed = result.passed
+            if not passed and item.release > releases.DEFAULT:
+                points = max(item.max_points(paper), MIN_DEDUCTION)
+                fraction = min(fraction, 1 - MIN_DEDUCTION / points)
         except InvalidSubmission as refusal:
             feedback, fraction, passed = REFUSED + str(refusal), 0.0, False
         feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)

@@ -11,7 +11,7 @@ from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.cpp.stage_trees import require_empty
-from book.exercises import model, steps, workspace
+from book.exercises import model, releases, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import handout
 from book.teaching import milestones, syllabus
@@ -45,6 +45,10 @@ def write(name: str, directory: Path) -> None:
     terminal.line(
         f"Wrote {len(generated) - 1} assignment sheets to {shown(directory)}, and a course.toml "
         "that combines them."
+    )
+    terminal.line(
+        f'The files set `release = "{releases.current()}"`, which affects marks. For a class that '
+        "has begun, copy that key from its files, or delete it if they have none."
     )
     terminal.line(f"Next: ./book handout {typed(directory / next(iter(generated)))} students")
 
@@ -118,7 +122,8 @@ def _text(
     title: str, chapters: tuple[str, ...], exercises: list[Exercise], later: Sequence[Exercise] = ()
 ) -> str:
     has_project = any(each.kind == milestones.KIND for each in exercises)
-    head = f'title = "{title}"\nchapters = {json.dumps(chapters)}\n{RULES}'
+    head = f'title = "{title}"\nchapters = {json.dumps(chapters)}\n'
+    head += f'release = "{releases.current()}"  # selects the tests; keep it all term\n{RULES}'
     if later:
         head += "# The handout also withholds the answers to these exercises of other sheets.\n"
         head += f"later = {json.dumps([each.id for each in later], indent=2)}\n"

@@ -63,6 +63,7 @@ class Paper:
     @property
     def folder(self) -> Path:
         name = self.exercise.id.replace("/", ".")
+        name += f".{self.exercise.release}" if self.exercise.release else ""
         return CACHE_DIR / (name + (".hidden" if self.hidden else ""))
 
     @property
@@ -74,7 +75,7 @@ class Paper:
     def digest(self) -> str:
         """A digest of everything that a result depends on, except for the submission."""
         grader_digest = sources.digest(("tools/book/grading",))
-        given = [self.test or "", repr(self.mutants)]
+        given = [self.test or "", repr(self.mutants), repr(self.exercise.release)]
         return digest(acceptance.digest_of(self.exercise), *given, grader_digest)
 
 

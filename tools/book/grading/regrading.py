@@ -63,7 +63,12 @@ def decide(row: Row, result: Feedback, out_of: float | None, overwrite: bool) ->
     is_graders = not row.mark or any(map(row.shows, earlier))
 
     if row.locked:
-        return _keep(row, result, "Moodle does not let the grade change", "unlock the grade")
+        reason = "Moodle does not let the grade change; an import into the gradebook overrides it"
+        remedy = (
+            "remove the override or the lock in the gradebook, download a fresh worksheet, grade "
+            "again, and upload to the assignment"
+        )
+        return _keep(row, result, reason, remedy)
     if edited and not overwrite:
         remedy = "empty the mark and the comment, or add --overwrite-marks"
         return _keep(row, result, "the automatic feedback was edited", remedy)

@@ -4,6 +4,7 @@ then."""
 from __future__ import annotations
 
 import re
+import shlex
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -36,6 +37,7 @@ class Concern:
     remedy: str
     withholds: bool = True
     quotation: str = ""
+    settled_by_mark: bool = True  # --mark releases the submission
 
     def __str__(self) -> str:
         return f"{self.submission}{': ' * bool(self.submission)}{self.problem} — {self.remedy}"
@@ -43,13 +45,18 @@ class Concern:
 
 @dataclass
 class Review:
+    """`by_hand` has the totals from --mark, or is None if the command lacks that option."""
+
     concerns: list[Concern] = field(default_factory=list)
+    by_hand: dict[str, float] | None = None
 
     def add(self, *concerns: Concern) -> None:
         self.concerns.extend(concerns)
 
     def withholding(self, name: str) -> list[Concern]:
-        return [each for each in self.concerns if each.withholds and each.submission in ("", name)]
+        found = [each for each in self.concerns if each.withholds and each.submission in ("", name)]
+        is_marked = name in (self.by_hand or {})
+        return [each for each in found if not (is_marked and each.settled_by_mark)]
 
     def withholding_reason(self, name: str) -> str:
         """Why a submission's mark is withheld; empty if the mark is certain."""
@@ -67,13 +74,25 @@ class Review:
             for name in (
                 names if concern.withholds and not concern.submission else [concern.submission]
             ):
-                is_withheld = bool(name and self.withholding(name))
-                points = plain(provisional[name]) if is_withheld and name in provisional else ""
-                rows.append([name, WITHHELD * is_withheld, points, problem, concern.remedy])
+                reasons = self.withholding(name) if name else []
+                points = plain(provisional[name]) if reasons and name in provisional else ""
+                remedy = self._remedy(concern, reasons, f"{name}={points}")
+                rows.append([name, WITHHELD * bool(reasons), points, problem, remedy])
         write_if_changed(file, spreadsheets.to_csv(rows))
         if concerns:
             count = sum(bool(self.withholding(name)) for name in names)
             terminal.line(f"Marks withheld: {count} of {len(names)}. Review {shown(file)}.")
+
+    def _remedy(self, concern: Concern, reasons: list[Concern], mark: str) -> str:
+        """Returns a row's advice. `reasons` withhold the row's mark, which is NAME=POINTS."""
+        if not reasons:
+            return "nothing: --mark has set the points" if concern.withholds else concern.remedy
+        text = concern.remedy
+        if concern not in reasons:
+            text += f"; to release the mark, {reasons[0].remedy}"
+        if self.by_hand is not None and all(each.settled_by_mark for each in reasons):
+            text += f" (to enter points by hand, run again with --mark {shlex.quote(mark)})"
+        return text
 
 
 def submission_concerns(directory: Path, found: list[Submission]) -> Iterator[Concern]:

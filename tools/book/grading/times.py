@@ -61,6 +61,10 @@ class Times:
     table: str = ""
     students: dict[str, Person] = field(default_factory=dict)
     extensions: tuple[Extension, ...] = ()
+    # The extensions that only --moodle supplies, and that a later sheet therefore cannot see.
+    unsaved: tuple[Extension, ...] = ()
+    from_moodle: bool = False  # the table is a worksheet
+    has_all_extensions: bool = False
 
     def as_earlier(self) -> Times:
         return replace(self, earlier=True)
@@ -87,7 +91,7 @@ class Times:
         return [row for row in self.rows if self._refers_to(row, name)]
 
     def extensions_of(self, name: str) -> list[Extension]:
-        return [each for each in self.extensions if self._refers_to(each.row, name)]
+        return [each for each in self.extensions + self.unsaved if self._refers_to(each.row, name)]
 
     def _refers_to(self, row: Row, name: str) -> bool:
         student = self.students.get(name) or people.identify(name)
@@ -168,7 +172,22 @@ def load(
             ) from None
         rows.append(Row(label, person, *_readings(moment, zone, deadlines)))
     granted = extensions(table, zone)
-    return Times(tuple(rows), zone, only_late, table=shown(table), extensions=granted)
+    found = Times(tuple(rows), zone, only_late, table=shown(table), extensions=granted)
+    is_worksheet = time_column == TIME_COLUMNS[1]
+    return replace(found, from_moodle=is_worksheet, has_all_extensions=is_worksheet)
+
+
+def with_extensions(found: Times, table: Path) -> Times:
+    """Adds the extensions from the table that the course's key `extensions` names."""
+    columns = [STUDENT_COLUMNS, (*DUE_COLUMNS, *TIME_COLUMNS, "status")]
+    names = set(map(spreadsheets.heading, spreadsheets.read(table, columns)[0]))
+    if any(map(names.isdisjoint, columns)):
+        raise Refusal(
+            f"{shown(table)} is not a table of extensions",
+            "use Moodle's worksheet in English, or a table with the columns submission and due",
+        )
+    granted = found.extensions + extensions(table, found.zone)
+    return replace(found, extensions=granted, has_all_extensions=True)
 
 
 def extensions(table: Path, zone: tzinfo | None) -> tuple[Extension, ...]:

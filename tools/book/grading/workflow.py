@@ -36,6 +36,8 @@ def _rules(course: Course) -> str:
     max_points = sum(item.points for item in course.items)
     scale = 1 if course.out_of is None or not max_points else course.out_of / max_points
     text = f"title = {json.dumps(course.title, ensure_ascii=False)}\n"
+    if course.release:
+        text += f'release = "{course.release}"\n'
     if course.seed:
         text += f"seed = {course.seed}\n"
     if course.seed and course.variants > 1:

@@ -1,11 +1,12 @@
-"""Fills in the grading worksheet of a Moodle assignment. The result can be uploaded to the
-assignment, or imported into the gradebook."""
+"""Fills in the grading worksheet of a Moodle assignment."""
 
 from __future__ import annotations
 
 import csv
 import io
+import re
 from collections.abc import Iterator
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from functools import cached_property
 from pathlib import Path
@@ -14,7 +15,7 @@ from book.common import spreadsheets
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises.grades import Grade, plain
-from book.grading import comments, people, regrading
+from book.grading import comments, dates, manual_marks, people, regrading
 from book.grading.course import Course
 from book.grading.people import Person
 from book.grading.regrading import NUMBER
@@ -34,6 +35,11 @@ NON_IDENTIFYING = (
 )
 REMEDY = "download the assignment's grading worksheet again, in English, with points as grades"
 RENAME = "name the folder after the student's email address in the worksheet"
+SPLIT_GROUP = "replace the folder with a copy for each member, named after the email address"
+DOWNLOAD = "download all submissions again into an empty folder, and grade that folder"
+# The status of a submission that is newer than its mark, in older and in newer Moodles.
+RESUBMITTED = re.compile(r"(?i)follow.up submission|resubmitted")
+MODIFIED = ("last modified (submission)", "last modified (grade)")
 
 
 @dataclass
@@ -65,12 +71,13 @@ class Worksheet:
             competing = [other for other in names if other != name and {*rows} & {*matches[other]}]
             if self._is_group(name):
                 problem = "is a group's submission, which the grader cannot assign to its members"
-                yield Concern(name, problem, "enter the provisional points for each member by hand")
+                yield Concern(name, problem, SPLIT_GROUP)
             elif not rows:
                 yield Concern(name, "matches no student in the Moodle worksheet", RENAME)
             elif len(rows) > 1:
                 labels = ", ".join(map(self._label, rows[:5]))
-                yield Concern(name, f"matches {len(rows)} rows of the worksheet: {labels}", RENAME)
+                problem = f"matches {len(rows)} rows of the worksheet: {labels}"
+                yield Concern(name, problem, f"{RENAME}, and delete any repeated row")
             elif competing:
                 problem = f"matches the same row of the worksheet as {', '.join(competing)}"
                 yield Concern(name, problem, "keep one submission, or move both into one folder")
@@ -83,6 +90,37 @@ class Worksheet:
                 problem = f"Moodle has a submission of {self._label(at)}, but the folder has none"
                 yield Concern("", problem, "download all submissions again", withholds=False)
 
+    def resubmission(self, name: str, course: Course, grades: list[Grade]) -> Iterator[Concern]:
+        """Yields a concern if the folder may hold older work than Moodle does."""
+        rows, text = self._matching_rows(name), comments.describe(grades)
+        if len(rows) != 1 or not self._mark(at := rows[0]):
+            return
+        old = comments.parse(self._cell(at, FEEDBACK))
+        is_new = old.is_about_other_work(self._cell(at, ID), text)
+        days = min(course.days_late(name, item) for item in course.items)
+        if not self._is_resubmitted(at):
+            # Saving a grade resets the status, even if the grade is for the older work.
+            is_later = old.feedback and comments.late_days(text) > comments.late_days(old.feedback)
+            if is_later and not is_new and course.times and course.times.from_moodle:
+                problem = "has more late days than at the last grading, but no sign of new work"
+                yield Concern(name, problem, f"unless you moved a deadline, {DOWNLOAD}", False)
+        elif is_new or not course.late_factor(days, course.budget(name)):
+            problem = "has resubmitted, and the folder is graded as the new work"
+            remedy = "make sure that the folder and any `times` are as recent as the worksheet"
+            yield Concern(name, problem, remedy, withholds=False)
+        else:
+            problem = "has resubmitted since the last grading, but the folder may hold the old work"
+            remedy = f"{DOWNLOAD}; if this row stays, empty the mark in Moodle or in the worksheet"
+            yield Concern(name, problem, remedy)
+
+    def _is_resubmitted(self, at: int) -> bool:
+        status = self._cell(at, STATUS)
+        if "graded" not in status.lower():  # a marking workflow shows its own state instead
+            with suppress(ValueError, TypeError):
+                submitted, graded = (dates.parse(self._cell(at, name)).time for name in MODIFIED)
+                return submitted > graded
+        return bool(RESUBMITTED.search(status))
+
     def withhold(self, name: str) -> list[Concern]:
         """Enters no mark for a submission, and returns a concern for each mark that a matching row
         already has. Such a mark stays, because the teacher may have entered it after a review."""
@@ -94,15 +132,24 @@ class Worksheet:
         return kept
 
     def fill(
-        self, name: str, course: Course, grades: list[Grade], overwrite: bool
+        self,
+        name: str,
+        course: Course,
+        grades: list[Grade],
+        overwrite: bool,
+        by_hand: float | None = None,
     ) -> list[Concern]:
         """Enters the result of a submission about which `concerns` reports nothing, if `regrading`
-        allows the change. Returns what the teacher should review."""
+        allows the change. Returns what the teacher should review. `by_hand` replaces the total."""
         (at,) = self._matching_rows(name)
         points, max_points = course.total(grades)
+        note = ""
+        if by_hand is not None and by_hand != points:
+            points, note = by_hand, f"{manual_marks.note(by_hand, max_points)}\n"
         maximum = regrading.number(self._cell(at, MAX_GRADE))
         mark = plain(points / max_points * maximum) if max_points else 0
-        result = comments.Feedback(self._cell(at, ID), mark, maximum, comments.describe(grades))
+        text = comments.describe(grades) + note
+        result = comments.Feedback(self._cell(at, ID), mark, maximum, text, bool(note))
         comment = self._cell(at, FEEDBACK) if FEEDBACK in self.columns else None
         locked = self._cell(at, CHANGEABLE).lower() == "no"
         row = regrading.Row(name, self._mark(at), comment, locked, self._decimals)

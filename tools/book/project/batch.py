@@ -133,7 +133,8 @@ def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> h
                     versions[label] = tree
     if not versions:
         problem = f"there is no tree of your own in {submission.name}"
-        add_concern("contains no source tree", "look at the files, and enter the mark by hand")
+        remedy = "add the student's tree, with code/ in it, or remove the submission and give 0"
+        add_concern("contains no source tree", remedy)
         raise InvalidSubmission(
             problem, "submit the folder that ./book own start created, with code/ in it"
         )

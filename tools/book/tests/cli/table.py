@@ -83,6 +83,11 @@ TEACHER = (
         "--moodle worksheet.csv --overwrite-marks && cat marks/moodle.csv",
         "bob,0,10",
     ),
+    Row(
+        "./book grade --submissions class --course course.toml --out marks --mark bob=3 && "
+        "cat marks/grades.csv",
+        "bob,0,0,3,",
+    ),
     Row("./book gradescope course.toml grader.zip", "Wrote the autograder"),
     Row("python3 -m zipfile -e grader.zip source && cp -r sheet submission && ls source", "setup"),
     Row(f"{IN_GRADESCOPE} ./book autograder --prepare", "✓ Checking", skip_if="^bwrap:"),

@@ -2,7 +2,8 @@
 
 The export follows `format_text` in Moodle's lib/table/classes/base_export_format.php, and the
 import follows `process_import_grades` in mod/assign/feedback/offline/locallib.php. The mock omits
-the import's rejection of rows that were modified after the export.
+the import's rejection of rows that were modified after the export. The status follows
+`col_status` in mod/assign/gradingtable.php.
 """
 
 import csv
@@ -12,7 +13,8 @@ import re
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal
 
-COLUMNS = ["Identifier", "Grade", "Maximum Grade", "Grade can be changed", "Feedback comments"]
+COLUMNS = ["Identifier", "Status", "Grade", "Maximum Grade", "Grade can be changed"]
+COLUMNS += ["Feedback comments"]
 
 
 def as_text(stored: str) -> str:
@@ -29,7 +31,8 @@ def as_text(stored: str) -> str:
 class Record:
     mark: float | None = None
     comment: str = ""  # HTML
-    locked: bool = False
+    locked: bool = False  # or overridden in the gradebook
+    resubmitted: bool = False  # since the grade was last saved
 
 
 @dataclass
@@ -39,13 +42,17 @@ class Moodle:
     decimals: int = 2
     decimal_point: str = "."
     has_comments: bool = True
+    follow_up: str = "Graded - resubmitted"
 
     def download(self) -> str:
         rows = [COLUMNS]
         for identifier, record in self.records.items():
             marks = map(self._formatted, (record.mark, self.maximum))
             changeable = "No" if record.locked else "Yes"
-            rows.append([identifier, *marks, changeable, as_text(record.comment)])
+            status = "Submitted for grading"
+            if record.mark is not None:
+                status += f" - {self.follow_up if record.resubmitted else 'Graded'}"
+            rows.append([identifier, status, *marks, changeable, as_text(record.comment)])
         text = io.StringIO()
         csv.writer(text).writerows(row if self.has_comments else row[:-1] for row in rows)
         return text.getvalue()
@@ -57,9 +64,11 @@ class Moodle:
         csv.field_size_limit(limit)  # the limit is global, and the grader must raise it by itself
         for row in rows:
             record, mark = self.records[row["Identifier"]], row["Grade"].replace(",", ".")
+            before = record.mark, record.comment
             if mark and not record.locked and 0 <= float(mark) <= self.maximum:
                 record.mark = float(mark)
             record.comment = row.get("Feedback comments", record.comment)
+            record.resubmitted &= before == (record.mark, record.comment)
 
     def _formatted(self, mark: float | None) -> str:
         if mark is None:

@@ -181,6 +181,8 @@ def test_a_broken_compiler_does_not_give_a_student_zero(tmp_path, box, monkeypat
     points, review = graded(tmp_path)
     node_build._toolchain_problem.cache_clear()
     assert points == {"anna": ""} and "this machine cannot build" in review["anna"]
+    monkeypatch.undo()
+    assert graded(tmp_path, by_hand=["anna=0"])[0] == {"anna": "0"}
 
 
 def test_rows_to_mark_by_hand_are_listed_only_if_the_test_passes(tmp_path, box):
@@ -188,6 +190,8 @@ def test_rows_to_mark_by_hand_are_listed_only_if_the_test_passes(tmp_path, box):
     hand_in(tmp_path / "in/ben", edited(correct("python"), "node.py", '"exactly-once", ', ""))
     points, review = graded(tmp_path, '[[exercise]]\nid = "project/reads"\nseeds = 1\n')
     assert points == {"anna": "", "ben": "0"} and "need your mark" in review["anna"]
+    text = (tmp_path / "course.toml").read_text()
+    assert graded(tmp_path, text, by_hand=["anna=85"])[0] == {"anna": "85", "ben": "0"}
 
 
 def test_gradescope_grades_a_milestone_and_keeps_secret_seeds_until_publication(tmp_path, box):

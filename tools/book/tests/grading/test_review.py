@@ -237,3 +237,15 @@ def test_a_project_with_two_different_trees_is_withheld(tmp_path, second, withhe
     tree = project_batch._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), review)
     assert tree.files == {"code/base/text.cpp": "int a;"}
     assert bool(review.withholding(mia.name)) == withheld
+
+
+def test_adding_a_missing_tree_releases_the_mark(tmp_path):
+    put(tmp_path / "mia" / "notes.txt", "")
+    (mia,), before, after = submissions.find(tmp_path), Review(), Review()
+    assignment = SimpleNamespace(stage=milestone.named("QUORUM"))
+    with pytest.raises(Refusal):
+        project_batch._tree(mia, assignment, before)
+    assert "add the student's tree" in before.withholding("mia")[0].remedy
+    put(tmp_path / "mia" / "code/base/text.cpp", "int a;")
+    project_batch._tree(mia, assignment, after)
+    assert not after.concerns

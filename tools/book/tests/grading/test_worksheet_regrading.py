@@ -205,6 +205,54 @@ def test_a_locked_grade_keeps_its_feedback(graded: Assignment) -> None:
     assert "does not let the grade change" in graded.grade_without_change(0, overwrite=True)
 
 
+def test_removing_the_gradebooks_override_lets_a_correction_through(new: Assignment) -> None:
+    new.ben.locked = True
+    new.grade_without_change(late=0)
+    assert "remove the override" in table(new.folder, "review.csv")[0]["what to do"]
+    new.ben.locked = False
+    assert not new.grade(late=0)
+    new.assert_full_marks()
+
+
+@pytest.mark.parametrize("late", [0, 2])
+@pytest.mark.parametrize("status", ["resubmitted", "follow up submission received"])
+def test_a_resubmission_is_withheld_until_it_is_downloaded(
+    new: Assignment, status: str, late: int
+) -> None:
+    answer, rules = new.folder / "in" / FOLDER / ANSWER, new.folder / "course.toml"
+    put(answer, RIGHT.replace("committed 10", "committed 12"))
+    new.grade(late=0)
+    new.moodle.follow_up, new.ben.resubmitted = f"Graded - {status}", True
+    put(rules, "partial = true\n" + rules.read_text().replace("points = 10", "points = 7"))
+    assert "may hold the old work" in new.grade_without_change(late, overwrite=True)
+    assert "download all submissions" in table(new.folder, "review.csv")[0]["what to do"]
+    put(answer, RIGHT)
+    new.grade(late)
+    assert new.ben.mark == 100 - 20 * late and not new.grade_without_change(late)
+
+
+@pytest.mark.parametrize("has_comments", [True, False])
+def test_an_equal_resubmission_is_released_by_emptying_the_mark(
+    graded: Assignment, has_comments: bool
+) -> None:
+    graded.ben.resubmitted, graded.moodle.has_comments = True, has_comments
+    graded.grade_without_change(late=3)
+    assert "empty the mark" in table(graded.folder, "review.csv")[0]["what to do"]
+    graded.ben.mark = None
+    assert not graded.grade(late=3) and graded.ben.mark == 40
+
+
+def test_a_resubmission_that_is_too_late_for_any_points_is_not_withheld(graded: Assignment) -> None:
+    graded.ben.resubmitted = True
+    assert "has resubmitted" in graded.grade(late=5) and graded.ben.mark == 0
+
+
+def test_remarks_below_format_1_are_no_sign_of_new_work(released: Assignment) -> None:
+    released.ben.resubmitted = True
+    released.ben.comment += REMARK
+    assert "may hold the old work" in released.grade_without_change(late=3)
+
+
 def test_a_withheld_submission_keeps_its_row(graded: Assignment) -> None:
     put(graded.folder / "in" / FOLDER / "copy" / ANSWER, "another answer")
     assert f"mark 60.00 for {BEN} is kept" in graded.grade_without_change(0, overwrite=True)

@@ -1,0 +1,42 @@
+"""Cutting an exercise's test.cpp gives the file that an earlier release graded with."""
+
+import io
+import re
+import subprocess
+import tarfile
+
+import pytest
+
+from book.common.paths import EXERCISES, ROOT
+from book.exercises import releases
+
+COMMITS = {"1.4.0": "4e9d39b1"}
+
+
+@pytest.mark.parametrize("release", COMMITS)
+def test_the_cut_tests_equal_the_released_tests(release: str) -> None:
+    command = ["git", "archive", COMMITS[release], "exercises/*/test.cpp"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
+    if done.returncode:
+        pytest.skip(f"this clone lacks the commit {COMMITS[release]}")
+    with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
+        for member in archive:
+            if released := archive.extractfile(member):
+                text = (ROOT / member.name).read_text("utf-8")
+                cut = releases.tests_of(releases.parse(release), text)
+                assert cut == released.read().decode(), member.name
+
+
+def test_markers_are_well_formed_ordered_and_not_newer_than_the_book() -> None:
+    for file in EXERCISES.glob("*/*/test.cpp"):
+        text = file.read_text("utf-8")
+        found = [*map(releases.parse, releases.MARKER.findall(text))]
+        assert len(found) == len(re.findall("(?i)added in release", text)), file
+        bounded = [releases.DEFAULT, *found, releases.current()]
+        assert bounded == sorted(bounded), file
+
+
+@pytest.mark.parametrize("release, count", [("1.4", 1), ("1.5", 2), ("1.9.1", 2), ("1.10", 3)])
+def test_a_release_has_the_sections_up_to_its_own(release: str, count: int) -> None:
+    parts = ["a\n", *(f"\n// Tests added in release 1.{minor}.0.\nb\n" for minor in (5, 10))]
+    assert releases.tests_of(releases.parse(release), "".join(parts)) == "".join(parts[:count])
