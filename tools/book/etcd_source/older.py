@@ -6,15 +6,13 @@ the cell is empty in case of doubt. Tested by tools/book/tests/checks/test_etcd_
 
 from __future__ import annotations
 
-import json
 import re
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from difflib import get_close_matches
 from functools import cached_property
 from pathlib import Path, PurePosixPath
 
-from book.common import process
 from book.etcd_source import checkouts, go_tokens
 from book.etcd_source.declarations import MESSAGE_TYPE, STRING
 from book.etcd_source.source import NOT_PROGRAM, Source
@@ -64,24 +62,21 @@ class Function:
 class Release:
     """The Go files of one release of etcd and of its Raft library."""
 
-    def __init__(self, repositories: Mapping[str, Path], parser: Path) -> None:
+    def __init__(self, source: Source) -> None:
         names = {
-            str(path): f"{key}/{path.relative_to(folder)}"
-            for key, folder in repositories.items()
+            path: f"{key}/{path.relative_to(folder)}"
+            for key, folder in source.repositories.items()
             for path in folder.rglob("*.go")
             if not path.is_symlink()
         }
-        done = process.run([parser, *names])
-        if not done.ok:
-            raise RuntimeError(f"cannot parse etcd's source:\n{done.output}")
         self.functions: dict[str, list[Function]] = {}  # by file
         self.code: dict[str, str] = {}  # without comments, tests and generated files
-        for path, declared in json.loads(done.output).items():
-            file, text = names[path], Path(path).read_text(encoding="utf-8")
+        for path, declared in source.functions(*names).items():
+            file, text = names[path], path.read_text(encoding="utf-8")
             lines, where = text.split("\n"), PurePosixPath(file)
             self.functions[file] = [
-                Function(where, name, first, last, "\n".join(lines[first - 1 : last]))
-                for name, first, last in ((f["name"], f["first"], f["last"]) for f in declared)
+                Function(where, f.name, f.first, f.last, "\n".join(lines[f.first - 1 : f.last]))
+                for f in declared
             ]
             if not NOT_PROGRAM.search(file):
                 self.code[file] = re.sub(r"(?m)^\t*//.*", "", text)
@@ -179,8 +174,8 @@ def _linked(
 def rewrite(root: Path, etcd: Source, stated: Iterable[facts.Fact]) -> None:
     """Downloads the older releases once, and records the verdicts. May raise `Unavailable`."""
     sources = [checkouts.pinned(repositories) for repositories in releases.OLDER.values()]
-    pinned, named = Release(etcd.repositories, etcd.program), origins.recorded(root)
-    older = [Comparison(pinned, Release(one, etcd.program)) for one in sources]
+    pinned, named = Release(etcd), origins.recorded(root)
+    older = [Comparison(pinned, Release(Source(one, etcd.program))) for one in sources]
     chapters = "".join(page.read_text(encoding="utf-8") for page in root.glob("chapters/*.rst"))
     rows = {}
     for path, function in set(_linked(pinned, stated, named.values())):

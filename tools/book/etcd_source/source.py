@@ -83,15 +83,15 @@ class Source:
             if not NOT_PROGRAM.search(relative := path.relative_to(repository).as_posix())
             and links.Link(relative).repository == key
         }
-        self._parse(*files.values())
+        functions = self.functions(*files.values())
         order = ("", *links.ETCD_FOLDERS)
         for name in sorted(
             files, key=lambda f: (max(i for i, s in enumerate(order) if f.startswith(s)), f)
         ):
-            yield name, _text(files[name]), self._functions[files[name]]
+            yield name, _text(files[name]), functions[files[name]]
 
     def _function_problem(self, path: Path, link: links.Link, name: str, callee: str = "") -> str:
-        functions = self._functions_of(path)
+        functions = self.functions(path)[path]
         function = next((f for f in functions if f.name == name), None)
         if not function:
             near = [f.name for f in functions if f.name.endswith("." + name.rpartition(".")[2])]
@@ -102,17 +102,15 @@ class Source:
             return f"{name} does not call {callee} directly"
         return ""
 
-    def _functions_of(self, path: Path) -> list[Function]:
-        if path not in self._functions:
-            self._parse(path)
-        return self._functions[path]
-
-    def _parse(self, *paths: Path) -> None:
-        done = process.run([self.program, *paths])
-        if not done.ok:
-            raise RuntimeError(f"cannot parse etcd's source:\n{done.output}")
-        for path, functions in json.loads(done.output).items():
-            self._functions[Path(path)] = [Function(**f) for f in functions]
+    def functions(self, *paths: Path) -> dict[Path, list[Function]]:
+        """Returns the functions of each file. One run of the parser reads all the new files."""
+        if new := [path for path in paths if path not in self._functions]:
+            done = process.run([self.program, *new])
+            if not done.ok:
+                raise RuntimeError(f"cannot parse etcd's source:\n{done.output}")
+            for name, functions in json.loads(done.output).items():
+                self._functions[Path(name)] = [Function(**f) for f in functions]
+        return {path: self._functions[path] for path in paths}
 
     @cached_property
     def _words(self) -> set[str]:

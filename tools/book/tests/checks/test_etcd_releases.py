@@ -28,7 +28,7 @@ def compare(tmp_path_factory: pytest.TempPathFactory) -> Compare:
         for name, text in files.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(f"package p\n{text}\n")
-        return older.Release({folder.name: folder for folder in root.iterdir()}, parser)
+        return older.Release(source.Source({one.name: one for one in root.iterdir()}, parser))
 
     return lambda new, old: older.Comparison(release(new), release(old))
 
