@@ -14,7 +14,7 @@ from sphinx.util.docutils import docutils_namespace
 
 from book.common.paths import ROOT
 from book.packing.install_tests import EXAMPLE
-from bookext import reference
+from bookext import descriptions, reference
 from weave.files import GENERATED
 
 HEADERS = ("raft/rawnode.hpp", "node/node.hpp", "node/start.hpp", "raftembed/replica.hpp")
@@ -50,6 +50,8 @@ def test_a_module_page_opens_with_the_choice_and_the_manuals_example(
     page = pages[f"module-{module}"]
     assert [pre.text for pre in page.select("pre")] == [(EXAMPLE / source).read_text("utf-8")]
     assert page.select("h2")[0].text.startswith("What to use when")
+    text = descriptions.description(str(page.select_one("[role=main]")))
+    assert text.startswith(f"The module {module} ")
 
 
 @pytest.mark.parametrize("header", HEADERS)
