@@ -23,16 +23,20 @@ const Line kPlace{
     .file = "code/raft/log.cpp",
     .text = "appendFrom(a.entries",
     .show = "{conflict} - {a.prev.index} - 1 = {conflict - a.prev.index - 1}"};
-const Line kReport{.name = "report",
-                   .file = "code/raft/log_unstable.cpp",
-                   .text = "const std::optional<Term> term",
-                   .show = "id = {id.index}/t{id.term}, term = {*term}"};
 
 const Cell kUnstable{.text = "in the unstable log", .look = "waiting"};
 const Cell kHidden{.text = "hidden by offset", .look = "absent"};
 
 std::string named(EntryId id) {
   return entryId(id.index, id.term);
+}
+
+std::string named(const Entries& entries) {
+  std::string names;
+  for (const auto& entry : entries) {
+    names += text(names.empty() ? "" : " ", named(raft::entryId(entry)));
+  }
+  return text("[", names, "]");
 }
 
 // Pads each entry to an encoded size of `bytes`.
@@ -47,199 +51,280 @@ Entries sized(Entries entries, std::uint64_t bytes) {
 }
 
 Row whole(const std::string& label, const RaftLog& log) {
-  return entriesRow(label, log.allEntries());
+  Row row = entriesRow(label, log.allEntries());
+  row.commit = log.committed();
+  return row;
 }
 
 Row unstable(const RaftLog& log) {
   const Index offset = log.unstable().offset();
-  const Index next = log.unstable().offsetInProgress();
   Row row = entriesRow("unstable log", *log.entries(offset, raft::kNoLimit));
   for (Cell& cell : row.cells) cell.look = kUnstable.look;
   row.above = {pointer("offset", offset)};
-  row.below = {pointer("offsetInProgress", next)};
   return row;
 }
 
-struct Log : testing::Test {
-  Story story{1, 7};
+Row withBothOffsets(const RaftLog& log) {
+  Row row = unstable(log);
+  row.below = {pointer("offsetInProgress", log.unstable().offsetInProgress())};
+  return row;
+}
+
+// The leader's entries after `prev`, up to `last`, and its commit index.
+struct Append {
+  Index prev, last, commit;
+};
+
+// One follower's log. The fixture plays its leader, its Raft core and its application.
+struct Example : testing::Test {
+  static constexpr std::uint64_t kApplyQuota = 70;
+
+  Story story{1, 6};
   std::shared_ptr<TestStorage> stored = restarted();
-  RaftLog log{stored, raft::silent(), 70};
+  RaftLog log{stored, raft::silent(), kApplyQuota};
   RaftLog leader{std::make_shared<TestStorage>(), raft::silent(), raft::kNoLimit};
-  Entries writing;
+  Entries writing;       // the entries of the latest Ready
+  std::string response;  // waits for the next Ready
 
   static std::shared_ptr<TestStorage> restarted() {
     auto result = std::make_shared<TestStorage>();
     result->append(sized(raft::entriesAt(1, {1, 1}), 10));
-    result->append(sized(raft::entriesAt(3, {2}), 100));
+    result->append(sized(raft::entriesAt(3, {2}), 10));
     return result;
   }
 
-  Row storage() const {
-    const Index end = stored->lastIndex() + 1;
-    Row row = entriesRow("storage", *stored->entries(1, end, raft::kNoLimit));
-    for (Index i = log.unstable().offset(); i < end; ++i) {
-      row.cells.at(i - 1).look = kHidden.look;
-    }
-    return row;
+  Example() {
+    log.append(sized(raft::entriesAt(4, {2, 2}), 10));
+    log.commitTo(2);
+    log.appliedTo(2, 0);
+    leader.append(*stored->entries(1, 3, raft::kNoLimit));
+    leader.append(sized(raft::entriesAt(3, {3, 3, 4}), 30));
+    leader.commitTo(2);
   }
 
-  void startWrite() {
-    writing = log.nextUnstableEnts();
-    log.acceptUnstable();
-  }
-
-  void advance(const std::string& label) {
-    log.stableTo(raft::entryId(writing.back()));
-    values(kReport, label);
-  }
-
-  // Returns the leader's append message with the entries after `prev`, up to `last`.
   raft::LogSlice message(Index prev, Index last) const {
     return {.term = 4,
             .prev = {.term = *leader.term(prev), .index = prev},
             .entries = *leader.slice(prev + 1, last + 1, raft::kNoLimit)};
   }
 
-  void startAndRead() {
-    EXPECT_EQ(log.unstable().offset(), 4);
-    EXPECT_EQ(log.committed(), 0);
-    log.commitTo(2);
-    log.appliedTo(2, 0);
-    log.maybeAppend({2, log.lastEntryId(), sized(raft::entriesAt(4, {2, 2}), 10)}, 2);
-    EXPECT_EQ(log.unstable().offsetInProgress(), 4);
-    story.draw("start", {unstable(log), storage()}, {.legend = {kUnstable}});
-    EXPECT_EQ(log.slice(1, 5, 50)->size(), 2);
-    values(kRead, "entries 1 to 4, at most 50 bytes");
+  void receive(Append append) {
+    const raft::LogSlice a = message(append.prev, append.last);
+    const std::optional<Index> last = log.maybeAppend(a, append.commit);
+    response = last ? text("acknowledge ", *last) : "send the rejection";
+    say(last ? "accept " : "reject ", named(a.entries), " after ", named(a.prev),
+        ", commit ", append.commit);
   }
 
-  void reject() {
-    leader.append(*log.slice(1, 3, raft::kNoLimit));
-    leader.append(sized(raft::entriesAt(3, {3, 3, 4}), 30));
-    const EntryId prev = message(4, 5).prev;
-    EXPECT_FALSE(log.maybeAppend(message(4, 5), 2));
-    const EntryId hint = log.findConflictByTerm(prev.index, prev.term);
-    const EntryId found = leader.findConflictByTerm(hint.index, hint.term);
-    EXPECT_EQ(named(hint), "4/t2");
-    EXPECT_EQ(named(found), "2/t1");
-    Row sender =
-        whole("leader's log", leader).with({{"prev", named(found), named(prev)}});
-    sender.above = {{.from = found.index + 1,
-                     .to = hint.index,
-                     .text = text("skipped: terms above ", hint.term)}};
-    story.draw("search",
-               {sender, whole("follower's log", log).with({fact("hint", named(hint))})},
-               {.arrows = {{.from = prev.index,
-                            .to = prev.index,
-                            .text = "the terms differ",
-                            .rows = {1, 2}}}});
+  void handleReady() {
+    writing = log.nextUnstableEnts();
+    log.acceptUnstable();
+    if (!writing.empty()) stored->append(writing);
+    say("Ready: write ", named(writing), ", then ", response);
   }
 
-  // The rejection shares a Ready with entries 4 and 5, and leaves after their write.
-  void sendTheRejection() {
-    startWrite();
-    stored->append(writing);
-    EXPECT_EQ(log.unstable().offset(), 4);
-    EXPECT_EQ(log.unstable().offsetInProgress(), 6);
-    story.draw("sent", {unstable(log), storage(), entriesRow("first write", writing)},
-               {.legend = {kUnstable, kHidden}});
+  void advance() {
+    if (writing.empty()) return;
+    const EntryId id = raft::entryId(writing.back());
+    log.stableTo(id);
+    say("Advance: ", named(id), " is written");
   }
 
-  // Appends one entry to a copy of the follower's log, and checks `offsetInProgress`.
-  Row branch(EntryId id, Index expected) const {
-    RaftLog copy = log;
-    copy.append(raft::entriesAt(id.index, {id.term}));
-    EXPECT_EQ(copy.unstable().offsetInProgress(), expected);
-    EXPECT_EQ(copy.lastIndex(), id.index);
-    return unstable(copy);
+  Entries takePage() {
+    const Entries page = log.nextCommittedEnts(true);
+    if (!page.empty())
+      log.acceptApplying(page.back().index, raftpb::entriesSize(page), true);
+    return page;
   }
 
-  void replace() {
-    const raft::LogSlice append = message(2, 5);
-    const Index conflict = log.findConflict(append.entries);
-    EXPECT_EQ(conflict, 3);
-    Row follower = whole("follower's log", log);
-    follower.below = {
-        {.at = append.prev.index, .text = "matches prev"},
-        {.from = conflict, .to = log.lastIndex(), .text = "to be replaced"}};
-    story.draw("compare",
-               {entriesRow("append message", append.entries)
-                    .with({fact("prev", named(append.prev))}),
-                follower},
-               {.arrows = {{.from = conflict,
-                            .to = conflict,
-                            .text = "first conflict",
-                            .rows = {1, 2}}}});
-
-    branch({.term = 2, .index = 6}, 6);
-    branch({.term = 3, .index = 3}, 3);
-    story.draw("middle",
-               {branch({.term = 5, .index = 5}, 5), storage(),
-                entriesRow("first write", writing)},
-               {.legend = {kUnstable, kHidden}});
-    story.startFrom({unstable(log), storage()});
-    EXPECT_EQ(log.maybeAppend(append, 2), 5);
-    values(kPlace, "the position of entry 3 in the message");
-    EXPECT_EQ(log.unstable().offset(), 3);
-    EXPECT_EQ(log.unstable().offsetInProgress(), 3);
-    story.draw("replace", {unstable(log), storage(), entriesRow("first write", writing)},
-               {.legend = {kUnstable, kHidden}});
+  void applyPage() {
+    const Entries page = takePage();
+    say("apply ", named(page));
+    if (!page.empty()) log.appliedTo(page.back().index, raftpb::entriesSize(page));
   }
 
-  void writeAgain() {
-    advance("first report");
-    ASSERT_EQ(log.unstable().offset(), 3);
-    EXPECT_EQ(*stored->term(5), 2);
-    startWrite();
-    EXPECT_EQ(log.unstable().offsetInProgress(), 6);
-    story.draw("write", {unstable(log), storage(), entriesRow("second write", writing)},
-               {.legend = {kUnstable, kHidden}});
-    stored->append(writing);
-    advance("second report");
-    EXPECT_EQ(log.unstable().offset(), 6);
-    story.draw("stable", {unstable(log).with({{"empty"}}), storage()});
+  Entries written() const {
+    return *stored->entries(1, stored->lastIndex() + 1, raft::kNoLimit);
+  }
 
-    EXPECT_EQ(log.maybeAppend(message(2, 3), 2), 3);  // step 5's delayed message
-    EXPECT_EQ(log.allEntries(), leader.allEntries());
+  void sayCommitted() const {
+    say("  log ", named(log.allEntries()), ", committed ", log.committed());
+  }
+
+  void sayOffset() const {
+    say("  log ", named(log.allEntries()), ", offset ", log.unstable().offset());
+  }
+
+  void sayStorage() const { say("  storage ", named(written())); }
+
+  // The leader's entries arrive before the write of entries 4 and 5 is reported.
+  void replaceDuringWrite() {
+    receive({.prev = 4, .last = 5, .commit = 2});
+    handleReady();
+    receive({.prev = 2, .last = 5, .commit = 2});
+    sayOffset();
+  }
+
+  Row storage() const {
+    Row row = entriesRow("storage", written());
+    for (Index i = log.unstable().offset(); i <= stored->lastIndex(); ++i) {
+      row.cells.at(i - 1).look = kHidden.look;
+    }
+    return row;
   }
 
   Row cursors() const {
-    Row row = whole("follower's log", log);
+    Row row = whole("follower", log);
     row.above = {pointer("applied", log.applied()),
                  pointer("committed", log.committed())};
     row.below = {pointer("applying", log.applying())};
     return row.with({fact("outstanding bytes", log.applyingEntsSize()),
                      fact("paused", log.applyingEntsPaused())});
   }
-
-  void takePage() {
-    const Entries page = log.nextCommittedEnts(true);
-    ASSERT_FALSE(page.empty());
-    log.acceptApplying(page.back().index, raftpb::entriesSize(page), true);
-  }
-
-  void apply() {
-    story.startFrom({cursors()});
-    log.maybeAppend(message(5, 5), 5);
-    takePage();
-    EXPECT_EQ(log.applying(), 4);
-    EXPECT_EQ(log.applyingEntsSize(), 60);
-    EXPECT_FALSE(log.hasNextCommittedEnts(true));
-    const Row first = cursors().under("The application takes the first page");
-    log.appliedTo(4, 60);
-    takePage();
-    EXPECT_EQ(log.applying(), 5);
-    story.draw("apply",
-               {first, cursors().under("It reports that page, and takes the second")});
-  }
 };
 
-TEST_F(Log, Story) {
-  startAndRead();
-  reject();
-  sendTheRejection();
-  replace();
-  writeAgain();
-  apply();
+TEST_F(Example, LateMessage) {
+  receive({.prev = 2, .last = 5, .commit = 2});
+  sayCommitted();
+  handleReady();
+  advance();
+  leader.commitTo(5);
+  receive({.prev = 2, .last = 3, .commit = 2});
+  sayCommitted();
+  EXPECT_EQ(log.lastIndex(), 5) << "A late message must not delete acknowledged entries.";
+
+  Row follower = whole("follower", log);
+  while (follower.cells.size() < leader.lastIndex()) {
+    follower.cells.push_back({.text = "lost", .look = "bad"});
+  }
+  story.draw("late", {whole("leader", leader),
+                      entriesRow("late message", message(2, 3).entries), follower});
+}
+
+TEST_F(Example, EmptyMessage) {
+  leader.commitTo(5);
+  receive({.prev = 2, .last = 2, .commit = 5});
+  sayCommitted();
+  applyPage();
+  EXPECT_EQ(log.committed(), 2) << "The message shows a match only up to index 2.";
+
+  Row follower = whole("follower", log);
+  follower.below = {{.from = 1, .to = 2, .text = "known to match"},
+                    {.from = 3, .to = 5, .text = "never compared"}};
+  for (Index i = 1; i <= log.committed(); ++i) {
+    if (*log.term(i) != *leader.term(i)) follower.cells.at(i - 1).look = "bad";
+  }
+  story.draw("commit", {whole("leader", leader), follower});
+}
+
+TEST_F(Example, DuringWrite) {
+  replaceDuringWrite();
+  const Entries next = log.nextUnstableEnts();
+  say("next Ready: write ", named(next), ", then ", response);
+  EXPECT_EQ(named(next), "[3/t3 4/t3 5/t4]") << "Every new entry must be written.";
+
+  Row row = withBothOffsets(log);
+  const Index skipped = log.unstable().offsetInProgress() - log.unstable().offset();
+  for (Index i = 0; i < skipped; ++i) row.cells.at(i).look = "bad";
+  story.draw("unwritten", {row, storage()},
+             {.legend = {{.text = "never written", .look = "bad"}, kHidden}});
+}
+
+TEST_F(Example, LateReport) {
+  const std::string old = named(log.lastEntryId());
+  replaceDuringWrite();
+  const std::string replacement = named(log.lastEntryId());
+  advance();
+  sayOffset();
+  const std::string afterReport = named(log.lastEntryId());
+  handleReady();
+  sayStorage();
+  EXPECT_EQ(named(written()), named(leader.allEntries()))
+      << "A follower must have written the entries that it acknowledges.";
+
+  const std::string look = afterReport == replacement ? "good" : "bad";
+  const std::string second =
+      writing.empty() ? "nothing" : named(raft::entryId(writing.back()));
+  drawLanes(
+      "race",
+      {{.label = "entry 5 in the log",
+        .bars = {{.from = 0, .to = 3, .text = old},
+                 {.from = 3, .to = 6, .text = replacement},
+                 {.from = 6, .to = 10, .text = afterReport, .look = look}}},
+       {.label = "application",
+        .bars =
+            {{.from = 1, .to = 6, .text = text("writes ", old)},
+             {.from = 6.5, .to = 10, .text = text("writes ", second), .look = look}}}},
+      {.arrows = {{.from = 6, .to = 6, .text = "report", .rows = {2, 1}}}});
+}
+
+TEST_F(Example, Whole) {
+  sayOffset();
+  receive({.prev = 4, .last = 5, .commit = 2});  // the leader's first guess
+  handleReady();
+  receive({.prev = 2, .last = 5, .commit = 2});  // arrives before the report
+  advance();                                     // reports a replaced entry
+  sayOffset();
+  handleReady();
+  advance();
+  receive({.prev = 2, .last = 3, .commit = 2});  // the late message
+  receive({.prev = 5, .last = 5, .commit = 5});  // brings only the commit index
+  applyPage();
+  applyPage();
+  sayOffset();
+  sayStorage();
+  EXPECT_EQ(log.applied(), 5) << "The follower must apply every committed entry.";
+  EXPECT_EQ(named(written()), named(leader.allEntries()))
+      << "The follower must end with the leader's log in its storage.";
+}
+
+// The diagrams and values of the steps that have no attempt.
+using Log = Example;
+
+TEST_F(Log, Diverges) {
+  story.draw("two-logs", {whole("leader", leader), whole("follower", log)});
+  EXPECT_EQ(named(log.findConflictByTerm(4, 3)), "4/t2");
+  EXPECT_EQ(named(leader.findConflictByTerm(4, 2)), "2/t1");
+}
+
+TEST_F(Log, MovesItsOffsets) {
+  story.draw("start", {unstable(log), storage()}, {.legend = {kUnstable}});
+  story.startFrom({withBothOffsets(log), storage()});
+  stored->append(log.nextUnstableEnts());
+  log.acceptUnstable();
+  EXPECT_EQ(log.unstable().offset(), 4);
+  EXPECT_EQ(log.unstable().offsetInProgress(), 6);
+  story.draw("sent", {withBothOffsets(log), storage()}, {.legend = {kUnstable, kHidden}});
+
+  RaftLog cutInTheMiddle = log;
+  cutInTheMiddle.append(raft::entriesAt(5, {5}));
+  EXPECT_EQ(cutInTheMiddle.unstable().offsetInProgress(), 5);
+
+  log.maybeAppend(message(2, 5), 2);
+  values(kPlace, "for a conflict at 3, with prev = 2/t1");
+  EXPECT_EQ(log.unstable().offset(), 3);
+  story.draw("replace", {unstable(log), storage()}, {.legend = {kUnstable, kHidden}});
+}
+
+TEST_F(Log, StopsReadingAtALargeEntry) {
+  stored->append(sized(raft::entriesAt(3, {2}), 100));
+  EXPECT_EQ(log.slice(1, 5, 50)->size(), 2);
+  values(kRead, "entries 1 to 4, at most 50 bytes");
+}
+
+TEST_F(Log, AppliesInPages) {
+  story.startFrom({cursors()});
+  log.maybeAppend(message(2, 5), 5);
+  takePage();
+  EXPECT_EQ(log.applying(), 4);
+  EXPECT_EQ(log.applyingEntsSize(), 60);
+  EXPECT_FALSE(log.hasNextCommittedEnts(true));
+  const Row first = cursors().under("The application takes the first page");
+  log.appliedTo(4, 60);
+  takePage();
+  EXPECT_EQ(log.applying(), 5);
+  story.draw("apply",
+             {first, cursors().under("It reports that page, and takes the second")});
 }
 
 }  // namespace
