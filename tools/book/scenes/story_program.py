@@ -24,6 +24,7 @@ from weave.pages.attempts import Attempt
 from weave.pages.stories import FOLDER
 
 SOURCES = ROOT / FOLDER
+TEXT_HEADER = "code/base/text.hpp"  # story.hpp needs it, and the first stages lack it
 LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
@@ -63,6 +64,8 @@ def runs(story: str) -> dict[str, str]:
 def build(source: Path, code: Mapping[str, str], where: Path) -> None:
     """Builds the story and `code` in `where`. Raises Refusal if they do not compile."""
     files = dict(code)
+    if TEXT_HEADER not in files:
+        files[TEXT_HEADER] = (ROOT / TEXT_HEADER).read_text(encoding="utf-8")
     files["stage.cpp"] = "".join(f'#include "{n}"\n' for n in sorted(files) if n.endswith(".cpp"))
     files["test.cpp"] = f'#line 1 "{source.name}"\n{source.read_text(encoding="utf-8")}'
     files["code/executed.hpp"] = PRELUDE
