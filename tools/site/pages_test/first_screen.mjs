@@ -1,6 +1,6 @@
 // Tests what a first-time visitor sees before scrolling or pressing anything.
-import { equal, ok } from "node:assert/strict";
-import { visitor } from "./visitor.mjs";
+import { doesNotMatch, equal, ok } from "node:assert/strict";
+import { PHONE, visitor } from "./visitor.mjs";
 
 const LAPTOP = { viewport: { width: 1440, height: 900 } };
 const MIN_PICTURE_PIXELS = 150;
@@ -10,7 +10,7 @@ const PICTURE = ":is(.cluster, .scene-view, .picture-view, .x-code):visible";
 
 /** Returns the bounding box of the picture in a page's first figure, once its player has loaded. */
 async function firstPicture(page) {
-  const figure = page.locator("article figure").first();
+  const figure = page.locator("article figure:visible").first();
   await page.evaluate(() => document.fonts.ready);
   const { y } = await figure.boundingBox();
   ok(y < page.viewportSize().height, `the first figure starts at ${Math.round(y)} px`);
@@ -32,6 +32,35 @@ async function invites(page) {
   equal(await empty.count(), 0, "a scene shows at most one line before it plays; set :until:");
 }
 
+const setBlocks = (page, open) =>
+  page.$$eval(".b-in-etcd", (all, state) => all.forEach((block) => (block.open = state)), open);
+
+/** Leaves what a build without etcd's source has. */
+const removeEtcdSource = (page) =>
+  page.evaluate(() => {
+    for (const listing of document.querySelectorAll(".b-etcd")) listing.remove();
+    for (const box of document.querySelectorAll(".b-compare")) box.replaceWith(...box.children);
+  });
+
+/** The chapter on stepWithWaitOption gives a visitor the answer, and lets a learner hide it. */
+async function answersOnAPhone(page) {
+  const screen = PHONE.viewport.height;
+  const block = page.locator(".b-in-etcd").first();
+  const endsWithin = async (locator, screens) => {
+    const { y, height } = await locator.boundingBox();
+    ok(y >= 0 && y + height <= screens * screen, `${locator} ends at ${Math.round(y + height)} px`);
+  };
+  await page.evaluate(() => document.fonts.ready);
+  const hasSource = await page.locator(".x-etcd").count();
+  if (hasSource) await endsWithin(block.locator(".x-line").first(), 1);
+  await endsWithin(block, 4);
+  await block.getByRole("link").first().click();
+  await endsWithin(page.locator("#the-problem > h2"), 1);
+  equal(await page.locator(".b-in-etcd[open]").count(), 0, "the link leaves blocks open");
+  const opening = page.locator(".chapter-opening, .chapter-opening ~ :not(section), #the-problem");
+  doesNotMatch(String(await opening.allInnerTexts()), /buffer|缓冲|recvc|\bnil\b/);
+}
+
 async function restsOnLastFrame({ page, go }) {
   await go("docs/evening/commit");
   const run = page.locator("cluster-run.alive").last();
@@ -43,14 +72,30 @@ async function restsOnLastFrame({ page, go }) {
   ok(Number(await position.inputValue()) < Number(last), "Play does not restart the run");
 }
 
+export function checkFrontDoor(tools, edition = "") {
+  const body = ({ page, go }) =>
+    go(`${edition}chapters/front-door`).then(() => answersOnAPhone(page));
+  return visitor(tools)(
+    `${edition && "chinese: "}first screen: front-door on a phone`,
+    body,
+    PHONE,
+  );
+}
+
 export async function checkFirstScreens(tools, chapters) {
   const visit = visitor(tools);
   for (const path of chapters) {
     const body = async ({ page }) => {
       await page.goto(tools.root + path);
       await invites(page);
+      await setBlocks(page, false);
+      await invites(page);
+      await setBlocks(page, true);
+      await removeEtcdSource(page);
+      await invites(page);
     };
     await visit(`first screen: ${path}`, body, LAPTOP);
   }
+  await checkFrontDoor(tools);
   await visit("first screen: a recorded run rests on its last frame", restsOnLastFrame);
 }

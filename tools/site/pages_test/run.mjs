@@ -15,7 +15,7 @@ import { checkDisk } from "./disk.mjs";
 import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
 import { operated } from "./figures.mjs";
-import { checkFirstScreens } from "./first_screen.mjs";
+import { checkFirstScreens, checkFrontDoor } from "./first_screen.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
 import { checkGuide, checkSharedProgress } from "./guide.mjs";
@@ -279,6 +279,7 @@ async function checkEdition() {
   if (!wanted.includes("chinese")) return;
   await checkChinese({ check, open, axe, sideways, root });
   await checkLecture({ check, open, browser, root }, "zh/");
+  await checkFrontDoor({ check, browser, root }, "zh/");
   await checkSharedProgress({ check, browser, root });
   await checkTranslatedNames({ check, browser, root });
   await checkTranslatedTerms({ check, browser, root });

@@ -84,6 +84,11 @@
       block.previousSibling.addEventListener("click", ({ target }) => toggle(target));
     }
     for (const box of all(".in-etcd-switch input")) box.addEventListener("change", () => toggle());
+    for (const link of all(".in-etcd-skip a"))
+      link.addEventListener("click", () => {
+        if (areOpen) toggle();
+        for (const block of blocks) block.open = false; // also those opened one by one
+      });
     labelSwitches();
     watch(() => update());
     if (!earlier) reveal(location);
