@@ -11,6 +11,17 @@ from book.common.paths import EXERCISES, ROOT
 from book.exercises import releases
 
 COMMITS = {"1.4.0": "4e9d39b1"}
+# Replacements in released files. A correction must not change what a file tests.
+CORRECTIONS = {
+    "exercises/changing-many-at-once/which-way/test.cpp": (
+        "    confchange::Members three;\n",
+        "    return call(change);\n"
+        "  }\n"
+        "  // g++ 12 rejects these local variables inside the friend function.\n"
+        "  static base::Result<confchange::Members> call(const ConfChangeV2& change) {\n"
+        "    confchange::Members three;\n",
+    ),
+}
 
 
 @pytest.mark.parametrize("release", COMMITS)
@@ -24,7 +35,8 @@ def test_the_cut_tests_equal_the_released_tests(release: str) -> None:
             if released := archive.extractfile(member):
                 text = (ROOT / member.name).read_text("utf-8")
                 cut = releases.tests_of(releases.parse(release), text)
-                assert cut == released.read().decode(), member.name
+                old, new = CORRECTIONS.get(member.name, ("", ""))
+                assert cut == released.read().decode().replace(old, new), member.name
 
 
 def test_markers_are_well_formed_ordered_and_not_newer_than_the_book() -> None:
