@@ -171,14 +171,15 @@ def _review_class(batch: Batch, directory: Path, found: list[Submission], box: S
 
 def _review_result(batch: Batch, submission: Submission, grades: list[Grade]) -> None:
     name, course = submission.name, batch.course
-    matters = lateness.can_matter(course, name, grades)
+    newer_work = list(batch.sheet.resubmission(name, course, grades)) if batch.sheet else []
+    matters = bool(newer_work) or lateness.can_matter(course, name, grades)
     for concern in batch.time_concerns:
         if concern.submission == name:
             batch.review.add(replace(concern, withholds=concern.withholds and matters))
     batch.review.add(
         *copies.concerns(submission, grades),
         *marks.failing_with_full_marks(course, name, grades),
-        *(batch.sheet.resubmission(name, course, grades) if batch.sheet else ()),
+        *newer_work,
     )
 
 

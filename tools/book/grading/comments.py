@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 import zlib
+from collections.abc import Iterator
 from dataclasses import dataclass
 from html import escape, unescape
 
@@ -22,10 +23,7 @@ MARKER = re.compile(r"\[(?=(?:Automatic|End\s+of\s+automatic)\s+feedback)")
 FIRST_LINE = re.compile(rf"\[Automatic\s+feedback\s+for\s+the\s+(teacher's\s+)?mark\s+{POINTS}\]")
 LAST_LINE = re.compile(r"\[End\s+of\s+automatic\s+feedback,\s+format\s+2,\s+checksum\s+(\w{8})\]")
 LATE_DAYS = re.compile(r"(\d+)\s+days?\s+late:")
-# The notes at the end of an exercise's output, which depend on the course's rules.
-RULE_NOTES = re.compile(
-    rf"{LATE_DAYS.pattern}|(No p|P)artial credit:|This assignment gives|The page |Your teacher has"
-)
+LATE_PERCENT = re.compile(rf"{LATE_DAYS.pattern}\s+(\d+)\s+%")
 APOSTROPHE = re.compile(r"&(#0*39|#x27|apos);")  # the entity that Moodle's export does not decode
 CONTROL = re.compile(r"[\x00-\x08\x0b-\x1f\x7f]")
 
@@ -85,13 +83,14 @@ class Comment:
             for line in (HEADING, LATE_DAYS)
         )
 
-    def is_about_other_work(self, student: str, text: str) -> bool:
-        """Whether the checks of some exercise reported something else than in the feedback `text`.
-        Only feedback that is known to be free of the teacher's remarks can show that."""
+    def is_about_other_work(self, student: str, grades: list[Grade]) -> bool:
+        """Whether an answer that lost points in this feedback passes now. A different report or
+        different points prove nothing, because the book or the course's rules may have changed.
+        For the same reason, hidden tests do not count."""
         if self.is_format_1 or self.is_edited(student):
             return False
-        old, new = _reports(LAST_LINE.sub("", self.feedback)), _reports(text)
-        return any(old[name] != new[name] for name in old.keys() & new.keys())
+        solved = {g.exercise.id for g in grades if g.passed and not g.hidden and not g.concern}
+        return not solved.isdisjoint(_unsolved(self.feedback))
 
     def graders_marks(self, maximum: float, out_of: float | None) -> list[float]:
         """Returns the values that the grader's earlier mark can have now. Moodle may or may not
@@ -117,15 +116,15 @@ def late_days(text: str) -> int:
     return max(map(int, LATE_DAYS.findall(text)), default=0)
 
 
-def _reports(text: str) -> dict[str, list[str]]:
-    """Returns the words of each exercise's report, sorted because mutants run in random order.
-    Hidden tests are left out, because a teacher may change them between two gradings."""
-    headings, found = list(HEADING.finditer(text)), {}
+def _unsolved(text: str) -> Iterator[str]:
+    """Yields the IDs of the exercises that lost more points than their late penalty explains."""
+    headings = list(HEADING.finditer(text))
     for heading, end in zip(headings, [*(each.start() for each in headings[1:]), len(text)]):
-        if "(hidden tests)" not in heading[0]:
-            report = RULE_NOTES.split(" ".join(text[heading.end() : end].split()))[0]
-            found[heading[0].partition(":")[0]] = sorted(map(_normalized, report.split()))
-    return found
+        late = LATE_PERCENT.search(text, heading.end(), end)
+        factor = (int(late[2]) - 0.5) / 100 if late else 1  # the percentage was rounded
+        points, maximum = map(float, heading.groups())
+        if "(hidden tests)" not in heading[0] and points < plain(maximum * factor):
+            yield heading[0].partition(":")[0]
 
 
 def parse(cell: str) -> Comment:

@@ -37,15 +37,20 @@ def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Co
     for row in unclaimed:
         problem = f"{times.table} lists {row.label}, but no submission has that name"
         yield Concern("", problem, "correct the name, or remove the row", withholds=False)
+    for table in (times, *(sheet.times for sheet in course.earlier)):
+        for extension in table.extensions:
+            label = extension.row.label
+            if not table.owners(extension.row) and all(row.label != label for row in table.rows):
+                problem = f"the extension of {label} until {extension.text} matches no student"
+                yield Concern("", problem, "correct the name in `extensions`", withholds=False)
     # A misspelt row of a late student would otherwise make that student count as on time.
     absence_is_safe = times.only_late and not any(
         _is_late(times, row, deadlines) for row in unclaimed
     )
     for name in names:
-        earlier = list(_budget_concerns(course, times, name, uses_moodle))
-        yield from earlier
+        yield from _budget_concerns(course, times, name, uses_moodle or times.from_moodle)
         if any(row.readings for row in times.rows_of(name)):
-            factor = partial(course.late_factor, budget=0 if earlier else course.budget(name))
+            factor = partial(course.late_factor, budget=course.budget(name))
             yield from _row_concerns(times, name, deadlines, factor)
         elif not absence_is_safe:
             remedy = "add a row; if the table lists only late work, set times_only_late = true"
@@ -66,7 +71,10 @@ def can_matter(course: Course, name: str, grades: list[Grade]) -> bool:
     """Whether the student has points that late days could cost, or may have cost."""
     days = max(course.days_late(name, item) for item in course.items)
     has_lost_all = not course.late_factor(days, course.budget(name))
-    return bool(course.late_loss) and (has_lost_all or any(grade.score for grade in grades))
+    gives_partial = any(item.partial for item in course.items)
+    return bool(course.late_loss) and any(
+        g.score or g.passed or (has_lost_all and gives_partial and g.started) for g in grades
+    )
 
 
 def _budget_concerns(

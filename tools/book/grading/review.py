@@ -86,7 +86,7 @@ class Review:
     def _remedy(self, concern: Concern, reasons: list[Concern], mark: str) -> str:
         """Returns a row's advice. `reasons` withhold the row's mark, which is NAME=POINTS."""
         if not reasons:
-            return "nothing: --mark has set the points" if concern.withholds else concern.remedy
+            return "check the points that --mark sets" if concern.withholds else concern.remedy
         text = concern.remedy
         if concern not in reasons:
             text += f"; to release the mark, {reasons[0].remedy}"

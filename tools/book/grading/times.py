@@ -174,14 +174,15 @@ def load(
     granted = extensions(table, zone)
     found = Times(tuple(rows), zone, only_late, table=shown(table), extensions=granted)
     is_worksheet = time_column == TIME_COLUMNS[1]
-    return replace(found, from_moodle=is_worksheet, has_all_extensions=is_worksheet)
+    is_complete = is_worksheet and "status" in names
+    return replace(found, from_moodle=is_worksheet, has_all_extensions=is_complete)
 
 
 def with_extensions(found: Times, table: Path) -> Times:
     """Adds the extensions from the table that the course's key `extensions` names."""
-    columns = [STUDENT_COLUMNS, (*DUE_COLUMNS, *TIME_COLUMNS, "status")]
+    columns = [STUDENT_COLUMNS, (*DUE_COLUMNS, "status")]
     names = set(map(spreadsheets.heading, spreadsheets.read(table, columns)[0]))
-    if any(map(names.isdisjoint, columns)):
+    if shown(table) != found.table and any(map(names.isdisjoint, columns)):
         raise Refusal(
             f"{shown(table)} is not a table of extensions",
             "use Moodle's worksheet in English, or a table with the columns submission and due",

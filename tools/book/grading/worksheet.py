@@ -96,7 +96,7 @@ class Worksheet:
         if len(rows) != 1 or not self._mark(at := rows[0]):
             return
         old = comments.parse(self._cell(at, FEEDBACK))
-        is_new = old.is_about_other_work(self._cell(at, ID), text)
+        is_new = old.is_about_other_work(self._cell(at, ID), grades)
         days = min(course.days_late(name, item) for item in course.items)
         if not self._is_resubmitted(at):
             # Saving a grade resets the status, even if the grade is for the older work.
@@ -110,7 +110,10 @@ class Worksheet:
             yield Concern(name, problem, remedy, withholds=False)
         else:
             problem = "has resubmitted since the last grading, but the folder may hold the old work"
-            remedy = f"{DOWNLOAD}; if this row stays, empty the mark in Moodle or in the worksheet"
+            remedy = (
+                f"update any `times`, {DOWNLOAD}; if this row stays, empty the mark in Moodle or "
+                "in the worksheet"
+            )
             yield Concern(name, problem, remedy)
 
     def _is_resubmitted(self, at: int) -> bool:

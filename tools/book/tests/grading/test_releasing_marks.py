@@ -35,6 +35,8 @@ HEAD += ",Last modified (submission),Last modified (grade),Feedback comments"
 ROW = "Participant 1,Mia,m@x.org,10"
 GRANTED = f"{ROW},,Submitted - Extension granted until: {EXTENDED}"
 BUDGET = f'{RULES}late_budget = 2\nearlier = ["old.toml"]\n'
+STRICT = RULES.replace("late_loss = 20", "late_loss = 100")
+SAVED = 'extensions = "saved.csv"\n'
 
 
 def sheet(*rows: str, file: str = "sheet.csv") -> Files:
@@ -127,7 +129,7 @@ CASES = {
     "lacks the extensions": Case(
         UNSEEN,
         'extensions = "FILE.csv"',
-        earlier(f"Mia,{LATE}", more='extensions = "saved.csv"\n')
+        earlier(f"Mia,{LATE}", more=SAVED)
         | sheet(GRANTED.replace("Participant 1", "Participant 9"), file="saved.csv"),
     ),
     "was late in": Case(
@@ -223,6 +225,7 @@ def test_an_invalid_mark_by_hand_is_rejected(folder: Path, options: str) -> None
         times(f"Mia,{LATE},Friday", rules=f"{RULES}free_days = 2\n"),
         times("Mia,2026-11-02", rules=f"{RULES}free_days = 1\n"),
         times() | {WORK: STARTER},
+        times(f"Mia,{LATE},Friday", rules=STRICT) | {WORK: STARTER},
     ],
 )
 def test_a_doubt_that_cannot_change_the_mark_withholds_nothing(
@@ -244,6 +247,7 @@ def test_an_extension_that_later_sheets_cannot_see_is_listed(folder: Path) -> No
         ({"old.toml": RULES + ITEM}, "an `earlier` sheet needs `times` — save"),
         (earlier(more='extensions = "sheet.csv"\n'), "the sheet that is being graded"),
         (earlier(more='extensions = "old.toml"\n'), "not a table of extensions"),
+        (earlier(more=SAVED) | {"saved.csv": f"submission,time\nMia,{EXTENDED}"}, "and due"),
     ],
 )
 def test_an_earlier_sheet_needs_its_own_tables(folder: Path, changes: Files, message: str) -> None:
@@ -256,3 +260,49 @@ def test_a_resubmission_between_download_and_upload_is_listed(folder: Path) -> N
     comment = as_text(table(folder, "moodle.csv")[0]["Feedback comments"])
     withheld(folder, sheet(f'{ROW},10,Submitted - Graded,,{LATE},{EXTENDED},"{comment}"'))
     assert "no sign of new work" in table(folder, "review.csv")[0]["problem"]
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        UNSEEN | {"old.csv": f"Identifier,Last modified (submission)\nMia,{LATE}"},
+        earlier(f"Mia,{LATE}") | sheet(f"{ROW},,Submitted,,{LATE}", file="course.csv"),
+    ],
+    ids=["a worksheet without Status", "a worksheet as times, without --moodle"],
+)
+def test_other_tables_can_lack_an_earlier_extension(folder: Path, changes: Files) -> None:
+    (row,) = withheld(folder, changes)
+    assert "lacks the extensions" in row["problem"]
+
+
+@pytest.mark.parametrize(
+    "changes", [times(f"Mia,{LATE}", rules=RULES + SAVED), earlier(f"Mia,{LATE}", more=SAVED)]
+)
+def test_an_extension_with_a_misspelt_name_is_listed(folder: Path, changes: Files) -> None:
+    withheld(folder, changes | {"saved.csv": f"submission,due\nMya,{EXTENDED}"})
+    (row,) = table(folder, "review.csv")
+    assert "extension of Mya" in row["problem"]
+    withheld(folder, {"saved.csv": f"submission,due\nMia,{EXTENDED}"})
+    assert not table(folder, "review.csv") and table(folder, "grades.csv")[0]["points"] == "10"
+
+
+@pytest.mark.parametrize("day, matters", [("2026-11-02", False), ("2026-11-03", True)])
+def test_an_ambiguous_time_is_judged_with_the_remaining_budget(
+    folder: Path, day: str, matters: bool
+) -> None:
+    one_day_left = earlier(f"Mia,{EARLY}", "Mia,2026-11-03 12:00")
+    changes = one_day_left | times(f"Mia,{day}", rules=BUDGET.replace(RULES, STRICT))
+    assert bool(withheld(folder, changes)) == matters
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [
+        {},
+        {WORK: STARTER} | sheet(f"{ROW},0,Submitted - Graded - resubmitted"),
+        {WORK: RIGHT.replace("committed 10", "committed 12")}
+        | times(f"Mia,{LATE},Friday", rules=f"{STRICT}partial = true\n"),
+    ],
+)
+def test_a_zero_that_an_extension_could_raise_is_withheld(folder: Path, changes: Files) -> None:
+    assert withheld(folder, times(f"Mia,{LATE},Friday", rules=STRICT) | changes)

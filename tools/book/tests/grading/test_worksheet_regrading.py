@@ -247,6 +247,25 @@ def test_a_resubmission_that_is_too_late_for_any_points_is_not_withheld(graded: 
     assert "has resubmitted" in graded.grade(late=5) and graded.ben.mark == 0
 
 
+@pytest.mark.parametrize(
+    "answer, points, report",
+    [
+        (RIGHT.replace("committed 10", "committed 12"), 0, "✗ an older wording"),
+        (RIGHT, 10, "✓ an older wording"),
+        (RIGHT, 8.75, "✓ an older wording\n1 day late: 88 % of the points count"),
+    ],
+    ids=["wrong", "right", "right and late"],
+)
+def test_a_reworded_report_is_no_sign_of_new_work(
+    new: Assignment, answer: str, points: float, report: str
+) -> None:
+    put(new.folder / "in" / FOLDER / ANSWER, answer)
+    text = f"{EASY.id}: {EASY.title}: {points} of 10\n{report}\n"
+    new.ben.comment = comments.Feedback(BEN, 10 * points, 100, text).html(teachers_mark=False)
+    new.ben.mark, new.ben.resubmitted = 10 * points, True
+    assert "may hold the old work" in new.grade_without_change(late=2)
+
+
 def test_remarks_below_format_1_are_no_sign_of_new_work(released: Assignment) -> None:
     released.ben.resubmitted = True
     released.ben.comment += REMARK
