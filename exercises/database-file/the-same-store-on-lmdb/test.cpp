@@ -149,4 +149,13 @@ TEST_F(Save, DoesNotRewriteRecordsAfterACompaction) {
   EXPECT_FALSE(save()) << "the large record stays, and must not be written again";
 }
 
+TEST_F(Save, ErasesSomeRecordsOfARevision) {
+  backend::Database now;
+  for (const int sub : {0, 1, 2}) now.keys.emplace({{2, sub}, sub == 2}, {});
+  ASSERT_FALSE(lmdb_.save(now)) << "three records fit, so save must succeed";
+  now.keys.erase({{{2, 0}, false}, {{2, 2}, true}});
+  EXPECT_TRUE(!lmdb_.save(now) && recordsOf(found()) == recordsOf(now))
+      << "a put and a tombstone must be erased, although their revision keeps a record";
+}
+
 }  // namespace

@@ -147,5 +147,45 @@ TEST(HandOut, APostponedCallWaitsForAClientThatIsBehind) {
   EXPECT_TRUE(client.next()) << "the postponed call starts when the client has read";
 }
 
+// Queues two calls, and returns how many start if the handler responds at once. An unread
+// reserved response causes only a backlog; any other only puts the client behind.
+int startedWithInstantResponses(bool arePostponed, bool isReserved) {
+  const Limits limits = isReserved ? Limits{.unread = 1000} : Limits{.all = 100'000};
+  const std::shared_ptr<Account> account(
+      new Account{.totals = totalsOf(limits), .connection = 1});
+  const auto mailbox = std::make_shared<Mailbox>();
+  int started = 0;
+  const Handle handle = [&](CallPtr call) {
+    if (arePostponed && call->postpone()) return;
+    ++started;
+    if (isReserved) call->holdUntilSent(std::make_shared<int>());
+    call->answer(std::string(200'000, 'x'));
+  };
+  Session session(account, mailbox, handle);
+  std::string frames = ByHand::preface();
+  for (const std::uint32_t id : {1U, 3U}) {
+    frames += ByHand::headers(id, "/short");
+    frames += ByHand::frame(ByHand::Data, 0, id, framed(""));
+  }
+  std::string output;
+  account->reserved += limits.unread + 1;
+  EXPECT_TRUE(session.take(frames) && session.give(output)) << "the connection closed";
+  for (Letter& letter : mailbox->take()) session.deliver(std::move(letter));
+  account->reserved -= limits.unread + 1;
+  arePostponed = false;
+  EXPECT_TRUE(session.give(output)) << "the connection closed";
+  return started;
+}
+
+TEST(HandOut, ChecksTheAccountBeforeEveryCall) {
+  EXPECT_EQ(startedWithInstantResponses(/*arePostponed=*/true, /*isReserved=*/true), 1)
+      << "the first response causes a backlog, so the second postponed call must wait";
+  for (const bool arePostponed : {true, false}) {
+    EXPECT_EQ(startedWithInstantResponses(arePostponed, /*isReserved=*/false), 1)
+        << "the first response puts the client behind, so the second "
+        << (arePostponed ? "postponed" : "short") << " call must wait";
+  }
+}
+
 }  // namespace
 }  // namespace grpc::test

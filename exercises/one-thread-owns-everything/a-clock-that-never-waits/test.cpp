@@ -152,4 +152,23 @@ EXPLORE_F(Clock, TicksAreQueuedAgainAfterADrop) {
   goOn.send({});
 }
 
+EXPLORE_F(Clock, TheCallerThatLosesTheLastSlotWarns) {
+  start(1000);
+  holdTheLoop();
+  csp::waitUntil([this] { return goOn.waitingReceivers() == 1; });
+  queueTicks(doors, 127);
+  {
+    const explore::Thread timer("timer", [this] { node->tick(); });
+    node->tick();
+  }
+  EXPECT_EQ(warnings.size(), 1u)
+      << "two threads ticked with one slot free, so exactly one must log a dropped tick";
+  {
+    // Otherwise the explorer spends its steps on the loop's handling of these ticks.
+    const std::lock_guard lock(doors.tickc.core()->lock);
+    while (doors.tickc.core()->buffer.size() > 0) doors.tickc.core()->buffer.pop();
+  }
+  goOn.send({});
+}
+
 }  // namespace

@@ -113,4 +113,12 @@ TEST(Frame, StaysValidUntilMoreBytesAreAdded) {
       << "both payloads must stay valid until the next add()";
 }
 
+TEST(Frame, CountsTowardsTheLimitEvenIfItIsEmpty) {
+  Incoming in = withBytesLeft(15);
+  in.add(framed("") + framed(""));
+  ASSERT_TRUE(in.frame()) << "an empty frame needs 8 bytes, and 15 are left";
+  EXPECT_TRUE(!in.frame() && in.error() == rafthttp::Errc::ExceedSizeLimit)
+      << "the first empty frame used 8 of the 15 bytes, so the second must be rejected";
+}
+
 }  // namespace
