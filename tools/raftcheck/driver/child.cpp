@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cerrno>
 #include <csignal>
+#include <fstream>
 #include <mutex>
 #include <set>
 #include <utility>
@@ -66,6 +67,18 @@ void readFrom(int& descriptor, std::string& text) {
   }
   *error = errno;
   _exit(127);
+}
+
+std::uint64_t bytesUsedBy(const std::string& pid) {
+  std::uint64_t bytes = 0;
+  std::ifstream status("/proc/" + pid + "/status");
+  for (std::string word; status >> word;) {
+    std::uint64_t kib = 0;
+    if ((word == "RssAnon:" || word == "VmSwap:") && status >> kib) bytes += 1024 * kib;
+  }
+  std::ifstream started("/proc/" + pid + "/task/" + pid + "/children");
+  for (std::string child; started >> child;) bytes = std::max(bytes, bytesUsedBy(child));
+  return bytes;
 }
 
 }  // namespace
@@ -139,6 +152,10 @@ bool Child::ended() const {
          waitid(P_PID, static_cast<id_t>(pid_), &info, WEXITED | WNOHANG | WNOWAIT) !=
              0 ||
          info.si_pid != 0;
+}
+
+std::uint64_t Child::usedBytes() const {
+  return bytesUsedBy(std::to_string(pid_));
 }
 
 int Child::kill() {

@@ -7,6 +7,7 @@
 #include <sys/types.h>
 
 #include <chrono>
+#include <cstdint>
 #include <string>
 #include <vector>
 
@@ -42,6 +43,10 @@ class Child {
 
   /// Returns whether the process has ended.
   bool ended() const;
+
+  /// Returns the bytes of memory that the largest of the process and its descendants has
+  /// written. Reserved addresses and mapped files do not count.
+  std::uint64_t usedBytes() const;
 
   /// Kills and reaps the whole process group. Returns the child's status in the format of
   /// waitpid.

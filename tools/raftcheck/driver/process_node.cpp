@@ -25,6 +25,10 @@ using std::chrono::seconds;
 constexpr std::size_t kKeptErrorBytes = 1900;
 // The time in which a node should exit after its input has ended.
 constexpr seconds kExitTimeout{2};
+// A graded node has this much address space, so the limit cannot change a mark.
+constexpr std::uint64_t kMaxMemoryMegabytes = 2000;
+// Measuring the memory in every step would slow the test down.
+constexpr std::chrono::milliseconds kSlowStep{50};
 
 std::string whyNotStarted(const std::string& program, int error) {
   const std::string name = printable(shellWords({program}));
@@ -94,6 +98,10 @@ class ProcessNode : public Node {
       if (droppedErrorBytes_ > kMaxStepBytes) {
         return fail("wrote more than " + std::to_string(kMaxStepBytes >> 20U) +
                     " MiB to standard error in one step; look for an endless loop");
+      }
+      if (waited_ >= kSlowStep && child_->usedBytes() > kMaxMemoryMegabytes * 1'000'000) {
+        return fail("used more than " + withCommas(kMaxMemoryMegabytes) +
+                    " MB of memory; look for an endless loop");
       }
       if (waited_ >= timeout_) return diagnoseSilence();
       searched = output_.size();

@@ -55,6 +55,9 @@ def misbehave() -> None:
         case "hang":
             note("HANGING")
             time.sleep(600)
+        case "hoard":
+            _kept = b"x" * 2_100_000_000
+            time.sleep(600)
         case "close-output":
             os.close(1)
             time.sleep(600)

@@ -53,6 +53,10 @@ def test_the_causes_of_silence_are_told_apart(raftcheck, accident, words):
     assert words in first_line(raftcheck.store(accident, "--timeout", 2))
 
 
+def test_a_node_has_a_memory_limit(raftcheck):
+    assert "MB of memory" in first_line(raftcheck.store("hoard", "--jobs", 1, "--timeout", 60))
+
+
 def test_an_exception_shows_the_nodes_last_output_and_is_shrunk(raftcheck):
     done = raftcheck.store("exception", "--json")
     assert "  | last words </script>" in done.stderr
