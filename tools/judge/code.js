@@ -15,7 +15,7 @@
 import { _, translated } from "../drawing/language.js";
 import { transcript } from "../drawing/words.js";
 import { compiler, diagnostics, failure, renamed } from "./explain.js";
-import { ListingFailed, lastWords, oneFails, printed, runAll } from "./tests.js";
+import { ListingFailed, lastWords, oneFails, printed, runAll, withCaller } from "./tests.js";
 import { unfit as refusalOf } from "./unfit.js";
 import { linesOf, part, verdict } from "./verdict.js";
 
@@ -169,7 +169,8 @@ async function checkScenario(program, scenario, world) {
     ? _("the scenario did not finish in {seconds} s", { seconds: SCENARIO_SECONDS })
     : done.fell && !done.said.includes("broken invariant")
       ? renamed(lastWords(done), world.names)
-      : done.said.trim() || _("the scenario ended with exit code {code}", { code: done.code });
+      : withCaller(done.said, done.caller && renamed(done.caller, world.names)) ||
+        _("the scenario ended with exit code {code}", { code: done.code });
   return {
     parts: [
       part(

@@ -7,22 +7,48 @@ import { _, pgettext } from "../drawing/language.js";
 const PLACE = /^(.+?):(\d+)(?::(\d+))?: (.*)$/;
 const FAILED_AT = /^(.+\.(?:cpp|hpp|h)):(\d+)(?:: Failure)?$/;
 
-/** The first errors of a build, each with the line of code it points at. */
-export function compiler(output, most = 4) {
+// The places that use a faulty template or macro. g++ lists those of a template before the error.
+const USE_BEFORE = /^ +(recursively )?required (from|by) /;
+const USE_AFTER = /^note: (.* (requested|required|needed) here$|in expansion of macro)/;
+const OF_SYSTEM = /^(\/?usr|gtest)\//;
+
+/**
+ * Parses a build's errors and warnings. `quoted` has the lines that show the code. `uses` has the
+ * innermost place in each other file that led to the message, except for the system's headers.
+ */
+function messagesIn(output) {
   const lines = output.split("\n");
-  const found = [];
-  let count = 0;
+  const messages = [];
+  let before = [];
   lines.forEach((text, number) => {
-    const [, file, line, , rest] = PLACE.exec(text) ?? [];
-    if (!/^(fatal )?error:/.test(rest ?? "")) return;
-    count += 1;
-    if (count > most) return;
+    const [, file, line, column, rest = ""] = PLACE.exec(text) ?? [];
     const quoted = lines.slice(number + 1, number + 3).filter((one) => /^\s*\d* \|/.test(one));
-    found.push(
-      `${file}:${line}: ${rest.replace(/^.*?error: /, "")}`,
-      ...quoted.map((one) => one.trimEnd()),
-    );
+    const place = { file, line: Number(line), column: Number(column), quoted };
+    const [, severity, message] = /^(?:fatal )?(error|warning): (.*)/.exec(rest) ?? [];
+    if (severity) messages.push({ ...place, severity, message, uses: before.splice(0) });
+    else if (USE_BEFORE.test(rest)) before.push(place);
+    else if (USE_AFTER.test(rest)) messages.at(-1)?.uses.push(place);
+    else if (rest.startsWith("note: ")) before = [];
   });
+  return messages.map(({ uses, ...message }) => ({
+    ...message,
+    uses: uses
+      .filter(({ file }) => file !== message.file && !OF_SYSTEM.test(file))
+      .filter((use) => use === uses.find(({ file }) => file === use.file)),
+  }));
+}
+
+/** The first errors of a build, each with its line of code and the lines that led there. */
+export function compiler(output, most = 4) {
+  const errors = messagesIn(output).filter(({ severity }) => severity === "error");
+  const count = errors.length;
+  const found = errors
+    .slice(0, most)
+    .flatMap((error) => [error, ...error.uses])
+    .flatMap(({ file, line, quoted, message = _("this line leads to the error above") }) => [
+      `${file}:${line}: ${message}`,
+      ...quoted.map((one) => one.trimEnd()),
+    ]);
   if (count > most)
     found.push(
       _("… and {count} more; fix the first error, which often causes the others", {
@@ -36,7 +62,7 @@ export function compiler(output, most = 4) {
   const missing = [...new Set(undefineds)].map((name) =>
     _("nothing defines {name}: it is declared and used, but its body is missing", { name }),
   );
-  return missing.length ? missing.slice(0, most) : lines.filter(Boolean).slice(-8);
+  return missing.length ? missing.slice(0, most) : output.split("\n").filter(Boolean).slice(-8);
 }
 
 /** A text with the names that a reader knows the files by; `names` maps the beginnings of paths. */
@@ -46,17 +72,11 @@ export function renamed(text, names) {
 
 /** Everything that has a place: {file, line, column, severity, message}. */
 export function diagnostics(output) {
-  return output
-    .split("\n")
-    .map((text) => /^(.+?):(\d+):(\d+): (?:fatal )?(error|warning): (.*)$/.exec(text))
-    .filter(Boolean)
-    .map(([, file, line, column, severity, message]) => ({
-      file,
-      line: Number(line),
-      column: Number(column),
-      severity,
-      message,
-    }));
+  return messagesIn(output).flatMap(({ severity, message, uses, ...place }) =>
+    [place, ...(severity === "error" ? uses : [])]
+      .filter(({ column }) => column)
+      .map(({ file, line, column }) => ({ file, line, column, severity, message })),
+  );
 }
 
 /** A test's failures, each as: place, what was seen, what should have been, the test's words. */

@@ -17,11 +17,15 @@ export const REASONS = [
   [/bad_alloc/, N_("the memory is used up, perhaps by an endless loop")],
 ];
 
-/** Describes the crash `crash` and its function. `calls` is the backtrace, innermost call first. */
-export function describeCrash(crash, calls) {
-  const names = calls
+/** Returns the functions of the reader and of the book in a backtrace. */
+export const functionsIn = (calls) =>
+  calls
     .map((call) => call.replaceAll("(anonymous namespace)::", "").split("(")[0])
     .filter((name) => !SKIPPED_FRAMES.test(name));
+
+/** Describes the crash `crash` and its function. `calls` is the backtrace, innermost call first. */
+export function describeCrash(crash, calls) {
+  const names = functionsIn(calls);
   const [place] = names;
   if (!place) return translated(crash);
   const often = names.filter((name) => name === place).length;

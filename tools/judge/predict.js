@@ -80,8 +80,7 @@ function laterLines(later) {
 
 /**
  * {passed, lines, at, parts}: `at` is the first wrong line, counted from 0 in the whole of the
- * answer, as the words count theirs; "of 9 lines" are those that count. `hide` is what `says` was
- * hidden with.
+ * answer. The report numbers lines as an editor does. `hide` is what `says` was hidden with.
  */
 export function predict({ says, whose }, files, hide = (line) => line) {
   const wanted = answers(says);
@@ -94,7 +93,11 @@ export function predict({ says, whose }, files, hide = (line) => line) {
   while (right < wanted.length && wanted[right] === compared[right]) right += 1;
   if (right === wanted.length && right === given.length)
     return { ...verdict([part(_("all {count} lines", { count: wanted.length }), true)]), parts };
-  const message = [_("the first {right} of {all} lines are right", { right, all: wanted.length })];
+  const message = [
+    right
+      ? _("right up to and including line {line}", { line: places[right - 1].at + 1 })
+      : _("not right yet"),
+  ];
   const who = translated(whose);
   const here = { who, line: (places[right]?.at ?? 0) + 1, text: given[right] };
   if (right < given.length && right < wanted.length) {

@@ -41,7 +41,8 @@ export async function names(program, { test }, only = "") {
 /**
  * Every test's {name, how, message, said, failures, order}; `how` is passed, failed, crashed or
  * hung; `order` is the trace of the order of threads that failed, if there is one;
- * tell(done, total) hears of each. If `limits.maxHung` tests hang, the others are not run.
+ * tell(done, total) hears of each. If `limits.maxHung` tests hang or exceed the memory limit, the
+ * others are not run.
  */
 export async function runAll(program, limits, tell = () => {}, only = "") {
   const cases = [];
@@ -50,7 +51,7 @@ export async function runAll(program, limits, tell = () => {}, only = "") {
   let characters = 0;
   for (const name of all) {
     const hung = cases.filter(({ how }) => how === "hung").length;
-    if (hung === limits.maxHung) break;
+    if (hung + cases.filter((one) => one.isOutOfMemory).length === limits.maxHung) break;
     const one = await runOne(program, name, hung ? limits.impatient : limits.test);
     cases.push(characters < MAX_OUTPUT_CHARACTERS ? one : { ...one, said: "" });
     characters += one.said.length;
@@ -75,7 +76,7 @@ export async function runOne(program, name, limit, setting = {}) {
     `--gtest_output=json:${program.reportAt}`,
   ];
   const done = await program.run({ ...setting, args }, limit);
-  const { said = "" } = done;
+  const { said = "", isOutOfMemory } = done;
   if (done.late)
     return {
       name,
@@ -86,7 +87,7 @@ export async function runOne(program, name, limit, setting = {}) {
       said,
     };
   const failures = messagesOf(done);
-  if (!failures) return { name, how: "crashed", message: lastWords(done), said };
+  if (!failures) return { name, how: "crashed", message: lastWords(done), said, isOutOfMemory };
   if (failures.length || done.code !== 0)
     return {
       name,
@@ -160,14 +161,17 @@ const tail = (said) => said.trimEnd().split("\n").slice(-5).join("\n");
 // GoogleTest's own lines, and libc++'s line for what `fell` already says in words.
 const NOT_OF_CRASH = /^(\[|Note: |Running main)|bad_alloc was thrown/;
 
+/** A failed check names its own line in `reason`. Adds the `caller` that led to the check. */
+export function withCaller(reason, caller) {
+  const isElsewhere = caller && !reason.includes(`${caller.replace("../", "")}:`);
+  return reason.trim() + (isElsewhere ? `\n${_("called from {caller}", { caller })}` : "");
+}
+
 /** Why a program ended in the middle: its own line about it, or what befell it. */
-export function lastWords({ said, fell, code }) {
+export function lastWords({ said, fell, code, caller }) {
   const lines = said.split("\n");
   const reason = lines.find((line) => /broken invariant|^yours to write: /.test(line));
-  // A failed check names its own line, and the crash may know the reader's line that led to it.
-  const caller = /, at (.+:\d+)$/.exec(fell ?? "")?.[1];
-  const isElsewhere = caller && !reason?.includes(caller.replace("../", ""));
-  if (reason) return reason.trim() + (isElsewhere ? `\ncalled from ${caller}` : "");
+  if (reason) return withCaller(reason, caller);
   const kept = lines.filter((line) => line && !NOT_OF_CRASH.test(line));
   const why = fell || _("it ended with exit code {code} in the middle of the test", { code });
   return [_("crashed: {why}", { why }), ...kept.slice(-3)].join("\n");

@@ -72,6 +72,7 @@ def _unbroken() -> Iterator[None]:
 
 
 live: set[subprocess.Popen[bytes]] = set()
+POLL_SECONDS = 0.01
 LIMIT = 10_000_000  # bytes of output kept; a program that prints for ever must not fill the memory
 
 
@@ -125,10 +126,12 @@ def run(
     on_line: Callable[[str], None] | None = None,
     errors_too: bool = True,
     patient: Callable[[], None] | None = None,
+    must_kill: Callable[[int], bool] | None = None,
 ) -> Done:
     """Runs a program to its end; stdout and stderr in one text. A missing program is code 127. With
     `patient` it is never killed: when the command is to end, that is called once, the program is
-    asked to end, and waited for."""
+    asked to end, and waited for. `must_kill` is polled with the process ID while the program's
+    output is open."""
     started = timer = time.monotonic()
     try:
         with spawn_lock, _unbroken():
@@ -159,7 +162,9 @@ def run(
                 if left is not None and left <= 0:
                     timed_out = True
                     break
-                if not selector.select(left):
+                if must_kill and must_kill(child.pid):
+                    os.killpg(child.pid, signal.SIGKILL)
+                if not selector.select(POLL_SECONDS if must_kill else left):
                     continue
                 data = os.read(child.stdout.fileno(), 65536)
                 if not data:

@@ -45,6 +45,8 @@ LLD = "ld.lld-19"
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", re.MULTILINE)
+# The line of our code, or of a reader's, that uses a template in which an error occurred.
+TEMPLATE_USE = re.compile(r"^(?!/usr/).+:\d+: .*(?:requested|required from) here$", re.MULTILINE)
 # Ninja's status lines, and the commands that it repeats. A space follows the compiler's name in a
 # command, whereas a colon follows it in an error.
 NOISE = re.compile(r"FAILED:|ninja: (?!error|fatal)|: && |(\S*ccache )?\S*[gc]\+\+(-[\d.]+)? ")
@@ -285,4 +287,5 @@ def error_excerpt(output: str) -> str:
         return text[-MAX_EXCERPT_CHARACTERS:]
     shown = text[first.start() :][:MAX_EXCERPT_CHARACTERS]
     later = [line for line in ERROR.findall(text) if line not in shown]
-    return "\n".join([shown, *later[:MAX_LATER_ERRORS]])
+    uses = [line for line in TEMPLATE_USE.findall(text)[:2] if line not in shown]
+    return "\n".join([shown, *uses, *later[:MAX_LATER_ERRORS]])

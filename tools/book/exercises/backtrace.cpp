@@ -71,7 +71,8 @@ void onSignal(int number, siginfo_t* info, void* context) {
   struct sigaction action {};
   action.sa_sigaction = onSignal;
   action.sa_flags = SA_SIGINFO | SA_ONSTACK | static_cast<int>(SA_RESETHAND);
-  for (const int number : {SIGSEGV, SIGABRT, SIGFPE, SIGILL, SIGTRAP, SIGBUS}) {
+  // The checker sends SIGUSR2, which dumps no core, if a test uses too much memory.
+  for (const int number : {SIGSEGV, SIGABRT, SIGFPE, SIGILL, SIGTRAP, SIGBUS, SIGUSR2}) {
     sigaction(number, &action, nullptr);
   }
 }

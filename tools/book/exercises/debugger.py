@@ -8,7 +8,7 @@ import tempfile
 from pathlib import Path
 from shlex import quote
 
-from book.common import process
+from book.common import memory, process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake
@@ -19,6 +19,9 @@ from book.scenes import scenario_files
 from weave.files import write_if_changed
 
 FOR_EDITORS = BUILD / "debugged"
+# A failed allocation stops the test in gdb, whereas a killed test would leave nothing to inspect.
+# The factor allows for memory that is only reserved, such as the stacks of threads.
+LIMIT_MEMORY = f"set exec-wrapper prlimit --data={2 * memory.MAX_TEST_BYTES}"
 
 
 def require_debuggable(exercise: Exercise) -> None:
@@ -60,6 +63,8 @@ def start(executable: Path, exercise: Exercise, test: str) -> int:
             "gdb",
             "-q",
             "-ex",
+            LIMIT_MEMORY,
+            "-ex",
             "run",
             "-ex",
             "backtrace 12",
@@ -92,6 +97,7 @@ def prepare(executable: Path, exercise: Exercise, test: str) -> None:
         for copy, path in reader_paths.items()
         for root in roots
     ]
+    rules.append(LIMIT_MEMORY)
     settings = {"GTEST_FILTER": test, "GTEST_BREAK_ON_FAILURE": 1, "GTEST_CATCH_EXCEPTIONS": 0}
     FOR_EDITORS.mkdir(parents=True, exist_ok=True)
     write_if_changed(FOR_EDITORS / "gdbinit", "".join(f"{rule}\n" for rule in rules))

@@ -12,7 +12,7 @@ from concurrent.futures import Future
 from contextlib import suppress
 from pathlib import Path
 
-from book.common import process
+from book.common import memory, process
 from book.lab.cluster.members import Member
 
 MB = 1_000_000
@@ -84,11 +84,9 @@ class ConfinedMember(Member):
             time.sleep(POLL_SECONDS)
 
     def _exceeded_limit(self, pid: int) -> str:
-        """Measures resident memory, because a limit on the address space would stop sanitizers."""
-        with suppress(OSError):  # the process or a file has just gone
-            pages = int(Path(f"/proc/{pid}/statm").read_bytes().split()[1])
-            if pages * os.sysconf("SC_PAGESIZE") > MAX_MEMORY_BYTES:
-                return f"{MAX_MEMORY_BYTES // MB} MB of memory"
+        if memory.used_bytes(pid) > MAX_MEMORY_BYTES:
+            return f"{MAX_MEMORY_BYTES // MB} MB of memory"
+        with suppress(OSError):  # a file has just gone
             if sum(file.stat().st_size for file in self.folder.rglob("*")) > MAX_DATA_BYTES:
                 return f"{MAX_DATA_BYTES // MB} MB of disk space"
         return ""

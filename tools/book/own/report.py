@@ -49,7 +49,8 @@ def print_results(
     not_run = sum(result.not_run for result in results)
     terminal.line(f"✓ {ran - len(failed)} of {pluralize(ran + not_run, 'test')} pass", "green")
     if not_run:
-        terminal.line(f"{pluralize(not_run, 'test')} did not run, because others timed out.")
+        reason = "others timed out or used too much memory"
+        terminal.line(f"{pluralize(not_run, 'test')} did not run, because {reason}.")
     _program_output(results)
     terminal.line()
     if failed and stubs:

@@ -11,7 +11,7 @@ import time
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.common import process
+from book.common import memory, process
 from book.own.probes import Probe
 
 MAX_TEST_SECONDS = 20.0
@@ -102,8 +102,12 @@ class _Experiment:
             record.touch()
             ids = " ".join(one.id for one in [*self._stubs, *replaced])
             env = {"BOOK_EXECUTED": str(record), "BOOK_REPLACED": ids}
-            # The output is discarded, because a faulty loop can print without end.
-            quiet = ["sh", "-c", 'exec "$@" >/dev/null 2>&1', "sh", *self._command]
-            done = process.run(quiet, cwd=scratch, env=env, timeout=self._timeout)
+            done = process.run(
+                self._command,
+                cwd=scratch,
+                env=env,
+                timeout=self._timeout,
+                must_kill=lambda pid: memory.used_bytes(pid) > memory.MAX_TEST_BYTES,
+            )
             called = dict.fromkeys(record.read_text(encoding="utf-8").split())
         return done.ok, [self._written[each] for each in called if each in self._written]

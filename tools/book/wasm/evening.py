@@ -43,8 +43,6 @@ COUNTED = (
     *("-fsanitize-coverage-type=3", "-fsanitize-coverage-trace-pc"),
     *("-fsanitize-coverage-no-prune", "-fno-finite-loops"),
 )
-# With line tables, a crash also names the reader's line.
-LINE_TABLES = ("-debug-info-kind=line-tables-only", "-dwarf-version=4", "-gno-column-info")
 # The driver of a released clang passes these too. They omit work that only debugs the compiler.
 QUICK = ("-disable-llvm-verifier", "-discard-value-names")
 MAX_MEMORY_BYTES = 128 << 20  # of one node
@@ -52,8 +50,8 @@ MANIFEST = {
     "sources": ["code/unit.cpp"],
     "pch": "std",
     "runs": "steps",
-    "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED, *LINE_TABLES, *QUICK],
-    "link": [f"--max-memory={MAX_MEMORY_BYTES}", "--keep-section=.debug_line"],
+    "flags": ["-Wno-extra", *steps.WARNINGS, *COUNTED, *QUICK],
+    "link": [f"--max-memory={MAX_MEMORY_BYTES}"],
     "programs": [{"name": "", "objects": ["strings.o", "node.o"], "headers": {}}],
 }
 

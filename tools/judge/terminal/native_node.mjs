@@ -13,7 +13,7 @@ export class NativeNode {
 
   /** Returns {text}, the file with the nodes' actual output, or {complaint}, an error message. */
   async rewrite(text) {
-    const { late, code, said, left } = await this.program.run(
+    const { late, code, fell, said, left } = await this.program.run(
       { args: ["--rewrite", FILE], files: { [FILE]: text } },
       MAX_SECONDS,
     );
@@ -22,6 +22,6 @@ export class NativeNode {
     if (stopped) throw new Stopped(stopped[1]);
     return code === 0
       ? { text: left[FILE] }
-      : { complaint: said.trim() || `the scenario ended with exit code ${code}` };
+      : { complaint: said.trim() || fell || `the scenario ended with exit code ${code}` };
   }
 }

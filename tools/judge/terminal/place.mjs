@@ -26,8 +26,8 @@ const THROWERS = [
 const TEST = "exercise/exercise.cpp";
 
 /**
- * {said, fell}: the program's output without the crash's report, and the crash in words. `path` is
- * the program; a line of the files `edited` is preferred to a line of the test.
+ * {said, fell, caller}: the program's output without the crash's report, the crash in words, and
+ * its line. `path` is the program; a line of the files `edited` is preferred to a line of the test.
  */
 export function explained({ said, fell }, path, edited = []) {
   if (!fell) return { said: said.replace(ADDRESSES, "\n").replace(NULL_POINTER, "\n"), fell };
@@ -37,8 +37,12 @@ export function explained({ said, fell }, path, edited = []) {
   const frame = frames[own] ?? frames[lineIn([TEST])];
   const calls = frames.slice(Math.max(own, 0)).map(({ name }) => name);
   // The build directory's names for the files; code.js replaces them with the reader's.
-  const line = frame ? `, at ../${frame.file}:${frame.line}` : "";
-  return { said: rest, fell: describeCrash(reason, calls) + line };
+  const caller = frame && `../${frame.file}:${frame.line}`;
+  return {
+    said: rest,
+    fell: describeCrash(reason, calls) + (caller ? `, at ${caller}` : ""),
+    caller,
+  };
 }
 
 /** {said, reason, frames} of a program that crashed. Without its `path`, there are no frames. */

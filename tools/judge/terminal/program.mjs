@@ -1,10 +1,12 @@
-// Runs a native program with limits on its time and output. Each run has its own directory and
-// process group, and both are removed afterwards.
+// Runs a native program with limits on its time, memory and output. Each run has its own directory
+// and process group, and both are removed afterwards.
 
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { MAX_TEST_MEGABYTES } from "../memory.js";
+import { usedBytes } from "./memory.mjs";
 import { explained } from "./place.mjs";
 
 // The most bytes of output to keep, so that endless output cannot exhaust the memory.
@@ -21,6 +23,9 @@ const SIGNALS = {
 // The exit code with which tools/book/grading/launcher.py reports a timeout.
 const TIMEOUT_CODE = 124;
 const BUSY_FACTOR = 20; // the factor by which a busy machine may exceed the time limit
+const POLL_MS = 10;
+const BACKTRACE_MS = 200; // the time in which a stopped program may print its backtrace
+const OUT_OF_MEMORY = `it used more than ${MAX_TEST_MEGABYTES} MB of memory, perhaps in an endless loop`;
 const running = new Set();
 
 /** Kills every program that is still running. */
@@ -42,7 +47,8 @@ export class Program {
 
   /**
    * Runs the program. Returns {code, fell, said, report, left}, where `left` has the final contents
-   * of its files, or {late: true} after a timeout.
+   * of its files, or {late: true} after a timeout. `isOutOfMemory` is set if the memory limit
+   * ended the program; a launcher enforces that limit itself.
    */
   async run({ args, files = {}, env = {} }, seconds) {
     const folder = mkdtempSync(join(tmpdir(), "book-"));
@@ -66,6 +72,7 @@ export class Program {
           detached: true,
         }),
         this.watched ? seconds * BUSY_FACTOR : seconds,
+        this.watched ? Infinity : MAX_TEST_MEGABYTES * 1e6,
       );
       if (this.watched && done.code === TIMEOUT_CODE) return { late: true, said: done.said };
       const left = Object.fromEntries(
@@ -92,19 +99,29 @@ function contents(path) {
   }
 }
 
-function finished(child, seconds) {
+function finished(child, seconds, maxBytes) {
   running.add(child);
   const output = new Output();
   for (const stream of [child.stdout, child.stderr])
     stream.on("data", (bytes) => output.add(bytes));
   return new Promise((done) => {
+    let exceeded;
+    const meter = setInterval(() => {
+      if (maxBytes === Infinity || usedBytes(child.pid) <= maxBytes) return;
+      exceeded = { fell: OUT_OF_MEMORY, isOutOfMemory: true };
+      clearInterval(meter);
+      clearTimeout(clock);
+      end(child, "SIGUSR2"); // see tools/book/exercises/backtrace.cpp
+      clock = setTimeout(() => finish({ code: null }), BACKTRACE_MS);
+    }, POLL_MS);
     const finish = (result) => {
+      clearInterval(meter);
       clearTimeout(clock);
       running.delete(child);
       end(child);
-      done({ ...result, said: output.text });
+      done({ ...result, ...exceeded, said: output.text });
     };
-    const clock = setTimeout(() => finish({ late: true }), seconds * 1000);
+    let clock = setTimeout(() => finish({ late: true }), seconds * 1000);
     child.on("error", (error) => finish({ code: 127, fell: error.message }));
     child.on("close", (code, signal) =>
       finish({ code, fell: signal ? (SIGNALS[signal] ?? `it was ended by ${signal}`) : "" }),
@@ -113,9 +130,9 @@ function finished(child, seconds) {
 }
 
 /** Kills the program's whole process group. */
-function end(child) {
+function end(child, signal = "SIGKILL") {
   try {
-    process.kill(-child.pid, "SIGKILL");
+    process.kill(-child.pid, signal);
   } catch {
     /* The group has already exited. */
   }

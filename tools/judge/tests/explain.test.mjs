@@ -40,6 +40,10 @@ test("a missing function body is reported once, however often it is used", () =>
   ]);
 });
 
+test("a build that fails in an unknown way shows its last lines", () => {
+  assert.deepEqual(compiler("ld: no space left\n"), ["ld: no space left"]);
+});
+
 test("warnings and errors have their locations", () => {
   assert.deepEqual(
     diagnostics(BROKEN).map(({ line, column, severity }) => [line, column, severity]),
@@ -151,5 +155,22 @@ test("a path may contain any character", () => {
     const reported = [`${path}:7\nFailed\none`, `${path}:9\nFailed\nratio 1:2`];
     const said = `[ RUN      ] A.B\nhere\n${failures}\n[  FAILED  ] A.B\n`;
     assert.deepEqual(printed(said, reported), ["here"]);
+  }
+});
+
+test("an error in a template or macro names and marks the line that uses it", () => {
+  const error = "book.hpp:6:1: error: no call operator";
+  const requested = "note: in instantiation of function template specialization 'f' requested here";
+  for (const lines of [
+    [error, `/usr/include/a:1:1: ${requested}`, `mine.cpp:4:2: ${requested}`],
+    ["book.hpp:9:1:   required from 'void g()'", "mine.cpp:4:2:   required from here", error],
+    [error, "mine.cpp:4:2: note: in expansion of macro 'F'", "b.hpp:1:1: note: declared here"],
+  ]) {
+    const output = lines.join("\n");
+    assert.deepEqual(compiler(output), [
+      "book.hpp:6: no call operator",
+      "mine.cpp:4: this line leads to the error above",
+    ]);
+    assert.equal(diagnostics(output).at(-1).file, "mine.cpp");
   }
 });

@@ -15,7 +15,7 @@ speak({
 test("a wrong prediction is reported in the reader's language", () => {
   const { lines } = predict({ says: "a\nb", whose: "the cluster" }, { "answer.txt": "a\nc" });
   assert.deepEqual(lines, [
-    "✗ 你的预测   the first 1 of 2 lines are right",
+    "✗ 你的预测   right up to and including line 1",
     "    第 2 行：`c`：集群说的不是这个",
   ]);
 });

@@ -156,6 +156,16 @@ async function goesWrong({ check }, { page, it, complaints }) {
       /✗ TheVote\.\w+ {3}(.|\n)*this can't be/,
     ],
     [
+      "a failed check in a helper names the calling line",
+      'const auto helper = [] {\n#line 1 "helper.hpp"\nRAFT_CHECK(false, "no"); };\n#line 77 "code/raft/quorum/majority.cpp"\nhelper(); return {};',
+      /broken invariant: no.*\n *called from code\/raft\/quorum\/majority.cpp:77/,
+    ],
+    [
+      "a test has a memory limit",
+      "for (int i = 0; i < 11; ++i) { char* volatile kept = new char[100000000]; (void)kept; } return {};",
+      /crashed: the memory is used up.*voteResult, at .*majority.cpp:\d+/,
+    ],
+    [
       "calls without end are told with the function's name",
       "volatile bool mine = true; const auto next = voteResult(voters, yes + 1, missing); mine = !mine; return next;",
       /✗ TheVote\.\w+ {3}crashed: stack overflow, in raft::quorum::voteResult/,
@@ -169,7 +179,7 @@ async function goesWrong({ check }, { page, it, complaints }) {
     await check(`compiler: ${name}`, async () => {
       await it.write(withBody(body).replace(/^/, "#include <cstdio>\n"));
       const outcome = await it.check();
-      const lines = await it.lines();
+      const lines = (await it.lines()) + (await it.part(".ex-rest").textContent());
       const said = await it.part(".ex-said pre").textContent();
       return wrong(
         complaints.splice(0),

@@ -120,7 +120,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
       return wrong(
         opened.complaints,
         unless(
-          /^✗ your prediction {3}the first \d of 8 lines are right$/.test(starter[0]) &&
+          /^✗ your prediction {3}(not right yet|right up to .* \d+)$/.test(starter[0]) &&
             starter[1].endsWith(": a blank is left"),
           `to the starter it says ${starter.join(" / ")}`,
         ),

@@ -64,3 +64,9 @@ def test_warnings_and_notes_do_not_displace_the_errors():
     excerpt = cmake.error_excerpt("\n".join(lines))
     assert set(errors) <= set(excerpt.splitlines()) and len(excerpt) < 4000
     assert display.shortened(lines)[:2] == errors
+
+
+def test_a_long_error_in_a_template_keeps_the_line_that_uses_it():
+    use = "mine.cpp:4:2:   required from here"
+    lines = [use, "a.hpp:3:1: error: wrong", *["a.hpp:2:1: note: candidate"] * 200]
+    assert use in cmake.error_excerpt("\n".join(lines))

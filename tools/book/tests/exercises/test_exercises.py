@@ -618,7 +618,7 @@ def test_a_prediction_is_compared_without_giving_it_away(places):
     toml = (
         TOML.split("[[bug]]")[0]
         .replace('"hunt"', '"predict"')
-        .replace('"should stop"', '"the first 1 of 3 lines are right"')
+        .replace('"should stop"', '"right up to and including line 2"')
     )
     e = make(
         places,

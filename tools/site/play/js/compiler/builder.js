@@ -2,8 +2,14 @@
 // pack is.
 
 import { _ } from "../../../../drawing/language.js";
+import { MAX_TEST_MEGABYTES } from "../../../../judge/memory.js";
 
 const NAMES = "--keep-section=name"; // whoever falls can say where: see tools/judge/place.js
+const PAGE_BYTES = 1 << 16;
+const MEMORY = `--max-memory=${Math.floor((MAX_TEST_MEGABYTES * 1e6) / PAGE_BYTES) * PAGE_BYTES}`;
+// With line tables, a crash also names the reader's line: see lines.js.
+const LINE_TABLES = ["-debug-info-kind=line-tables-only", "-dwarf-version=4", "-gno-column-info"];
+const KEEP_LINES = "--keep-section=.debug_line";
 
 /** A chapter's pack has an object for each editable file, and only `edited` files are compiled. */
 function forEdits(manifest, edited) {
@@ -56,7 +62,10 @@ export class Builder {
         : right;
       if (!own.objects) return { said: own.said };
       const all = [...own.objects, ...objects, ...tests];
-      const linked = await this.tools.link(all, "program.wasm", NAMES, ...(manifest.link ?? []));
+      // A mutant's crash is not reported, and unedited code has no line tables.
+      const lines = name || !own.objects.length ? [] : [KEEP_LINES];
+      const flags = [NAMES, ...lines, ...(manifest.link ?? [MEMORY])];
+      const linked = await this.tools.link(all, "program.wasm", ...flags);
       if (linked.code !== 0) return { said: linked.said };
       programs.push({ name, bytes: this.tools.root.read("program.wasm") });
     }
@@ -80,12 +89,15 @@ export class Builder {
   }
 
   /** {said, objects}, the objects in a directory; without objects when it does not compile. */
-  async #compiled({ sources, pch, flags }, directory) {
+  async #compiled({ sources, pch, flags = [] }, directory) {
     const objects = [];
     let said = "";
     for (const source of sources) {
       const object = `mine/${directory}/${source.replaceAll("/", ".")}.o`;
-      const done = await this.tools.compile(source, object, `${pch}.pch`, flags);
+      const done = await this.tools.compile(source, object, `${pch}.pch`, [
+        ...LINE_TABLES,
+        ...flags,
+      ]);
       said += done.said;
       if (done.code !== 0) return { said };
       objects.push(object);

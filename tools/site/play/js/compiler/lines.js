@@ -18,11 +18,18 @@ function codeStart(program) {
   return 0;
 }
 
-/** Returns the line of `file` at an offset in the module, or undefined. `tools` is a Toolchain. */
-export async function lineAt(tools, { program, offset, file }) {
+/**
+ * Returns the {file, line} of the innermost call in one of `files`, or {}. `offsets` are the calls'
+ * positions in the module, and `tools` is a Toolchain.
+ */
+export async function lineAt(tools, { program, offsets, files }) {
   tools.root.write("crashed.wasm", program);
-  const address = `0x${(offset - codeStart(program)).toString(16)}`;
-  const { said } = await tools.run(["addr2line", "-i", "-s", "-e", "crashed.wasm", address]);
-  const place = said.split("\n").find((line) => line.startsWith(`${file}:`));
-  return parseInt(place?.slice(file.length + 1), 10) || undefined;
+  const start = codeStart(program);
+  const addresses = offsets.map((offset) => `0x${(offset - start).toString(16)}`);
+  const { said } = await tools.run(["addr2line", "-i", "-e", "crashed.wasm", ...addresses]);
+  for (const [, path, line] of said.matchAll(/^(.+):([1-9]\d*)/gm)) {
+    const file = files.find((name) => `/${path}`.endsWith(`/${name}`));
+    if (file) return { file, line: Number(line) };
+  }
+  return {};
 }

@@ -107,14 +107,17 @@ export class CompilerReferee {
       onProgress,
       this,
     );
-    const program = (bytes) => this.#program(bytes);
+    const program = (bytes) => this.programOf(bytes, files);
     return judged(pack, built, files, { tell, program, starter: this.exercise.files }).finally(() =>
       this.programs.clear(),
     );
   }
 
-  #program(bytes) {
-    const program = new Program(bytes, this.runner);
+  /** Returns a Program whose crashes name a line of the reader's `files`. */
+  programOf(bytes, files) {
+    const question = { what: "line", program: bytes, files: Object.keys(files) };
+    const locate = (offsets) => this.compiler.ask({ ...question, offsets }, () => {}, this);
+    const program = new Program(bytes, this.runner, question.files.length ? locate : undefined);
     this.programs.add(program);
     return program;
   }

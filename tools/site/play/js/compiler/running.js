@@ -16,7 +16,7 @@ import { speak } from "../../../../drawing/language.js";
 import { Root } from "./files.js";
 import { Output } from "./output.js";
 import { Stacks, changesStacks } from "./stacks.js";
-import { callsIn } from "./traps.js";
+import { callsIn, offsetsIn } from "./traps.js";
 
 const REPORT = "report.json";
 
@@ -38,7 +38,7 @@ async function codeOf(module, wasi) {
 Error.stackTraceLimit = 64; // where the browser counts them so
 
 /**
- * {code, trap, calls, said, report}: the exit code, or why and where it stopped in the middle.
+ * {code, trap, calls, offsets, said, report}: the exit code, or why and where it crashed.
  */
 async function run(module, { args, files = {}, env = {} }) {
   const output = new Output();
@@ -55,18 +55,19 @@ async function run(module, { args, files = {}, env = {} }) {
   );
   let code = null;
   let trap = null;
-  let calls = [];
+  let stack;
   try {
     code = await codeOf(module, wasi);
   } catch (stopped) {
     trap = String(stopped.message ?? stopped);
-    calls = callsIn(stopped.stack);
+    stack = stopped.stack;
   }
   const report = root.read(REPORT);
   return {
     code,
     trap,
-    calls,
+    calls: callsIn(stack),
+    offsets: offsetsIn(stack),
     said: output.text,
     report: report ? new TextDecoder().decode(report) : null,
   };

@@ -38,3 +38,7 @@ export function describeTrap(trap, said = "") {
 const CALL = /^(?:\s*at )?(?:program\.wasm\.)?(.+?)(?: \(wasm:|@.*wasm-function)/gm;
 export const callsIn = (stack = "") =>
   [...stack.matchAll(CALL)].map(([, name]) => name).filter((name) => name !== "abort");
+
+/** Returns the position in the module of each call in a stack trace. */
+export const offsetsIn = (stack = "") =>
+  [...stack.matchAll(/wasm-function\[\d+\]:(0x[\da-f]+)/g)].map(([, offset]) => Number(offset));

@@ -72,8 +72,8 @@ const answers = {
     progress({ step: _("Compiling"), done: 0, total: 0 });
     return { ...(await made.build(unpacked, files)), pack: unpacked };
   },
-  async line(crash) {
-    return { line: await lineAt((await coming).tools, crash) };
+  async line(crash, progress) {
+    return lineAt((await ready("", progress)).tools, crash);
   },
 };
 

@@ -79,7 +79,7 @@ export class StepReferee extends CompilerReferee {
   async #place({ title, failure }, program, text) {
     const offset = failure.accident?.offset;
     if (!offset) return [];
-    const order = { what: "line", program, offset, file: SOURCE };
+    const order = { what: "line", program, offsets: [offset], files: [SOURCE] };
     const { line } = await this.compiler.ask(order, () => {}, this);
     return line
       ? [`✗ ${SOURCE}:${line}: ${title}`, `    ${text.split("\n")[line - 1]?.trim()}`]

@@ -3,7 +3,6 @@
 import { _ } from "../../../../drawing/language.js";
 import { unpack } from "../compiler/archive.js";
 import { changing } from "../compiler/downloads.js";
-import { Program } from "../compiler/program.js";
 import { CompilerReferee } from "../compiler/referee.js";
 import { keep } from "../offline.js";
 import { need, needCurrent } from "../products.js";
@@ -26,11 +25,7 @@ export class ListingReferee extends CompilerReferee {
     const question = { what: "build", pack: this.exercise.pack, files };
     const { pack, ...built } = await this.compiler.ask(question, progress, this);
     if (!isWanted()) throw new Error("stopped");
-    const start = (bytes) => {
-      const program = new Program(bytes, this.runner);
-      this.programs.add(program);
-      return program;
-    };
+    const start = (bytes) => this.programOf(bytes, files);
     const tell = (done, total) =>
       progress({ step: _("Testing"), done, total, what: `${done} / ${total}` });
     return runTests(pack, built, { ...options, start, tell });

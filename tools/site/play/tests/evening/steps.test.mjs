@@ -68,7 +68,8 @@ for (const [code, description] of Object.entries(ACCIDENTS))
       () => {},
     );
     assert.match(failure.detail, description);
-    const line = await lineAt(compiler.tools, { program, ...failure.accident, file: SOURCE });
+    const crash = { program, offsets: [failure.accident.offset], files: [SOURCE] };
+    const { line } = await lineAt(compiler.tools, crash);
     // An overflow can come before a function's first line.
     if (!failure.detail.includes("overflow"))
       assert.equal(line, text.split("\n").findIndex((each) => each.includes(code)) + 1);

@@ -61,30 +61,24 @@ test("a prediction is told where it goes wrong, and not what is right", () => {
   for (const [answer, words] of [
     [
       "one\n2\n",
-      ["the first 1 of 3 lines are right", "line 2: `2`: the program prints something else"],
+      ["right up to and including line 1", "line 2: `2`: the program prints something else"],
     ],
     [
       "one\ntwo 2\n",
       [
-        "the first 2 of 3 lines are right",
+        "right up to and including line 2",
         "after line 2, the program prints one more line that you must predict",
       ],
     ],
     [
       "# mine\n\none\n\n  # and\n2\n",
-      ["the first 1 of 3 lines are right", "line 6: `2`: the program prints something else"],
+      ["right up to and including line 3", "line 6: `2`: the program prints something else"],
     ],
-    [
-      "",
-      [
-        "the first 0 of 3 lines are right",
-        "after line 0, the program prints 3 more lines that you must predict",
-      ],
-    ],
+    ["", ["not right yet", "after line 0, the program prints 3 more lines that you must predict"]],
     [
       "one\ntwo 2\nthree\nfour\n",
       [
-        "the first 3 of 3 lines are right",
+        "right up to and including line 3",
         "line 4: `four`: the output of the program ends before this line",
       ],
     ],
