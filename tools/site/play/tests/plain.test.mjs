@@ -46,15 +46,15 @@ test("the still picture of the partition shows the wall, two leaders and their l
   assert.deepEqual(logs(frame), ["1 lemon", "1 ,2 plum", "1 ,2 plum"]);
 });
 
-test("paper shows the open boxes, the commit notice, and both states of the partition", () => {
+test("paper shows the underline, the commit notice, and both states of the partition", () => {
   const path = (name) => fileURLToPath(new URL(name, import.meta.url));
   const names = ["intro_three_servers", "intro_partition"];
   const files = names.map((name) => path(`../../../../diagrams/scenarios/${name}.txt`));
   const command = [path("../still_cluster.mjs"), process.env.BOOK_MODULE, "", ...files];
   const [write, partition] = JSON.parse(execFileSync(process.execPath, command));
-  const boxes = write.pictures[0].match(/<rect[^>]*><text[^>]*>apple</g);
+  const boxes = write.pictures[0].match(/<[^>]*><text[^>]*>apple</g);
   assert.deepEqual(
-    boxes.map((box) => box.includes("f-dot")),
+    boxes.map((box) => box.includes('class="commit"')),
     [true, false, false],
   );
   assert.match(write.pictures[0], />commit notice/);
