@@ -24,6 +24,10 @@ def used_bytes(pid: int) -> int:
     return max([1024 * sum(map(int, sizes)), *(used_bytes(int(child)) for child in children)])
 
 
+def exceeds_limit(pid: int) -> bool:
+    return used_bytes(pid) > MAX_TEST_BYTES
+
+
 def _proc_file(pid: int, name: str) -> bytes:
     try:
         return Path(f"/proc/{pid}/{name}").read_bytes()

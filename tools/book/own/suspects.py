@@ -107,7 +107,7 @@ class _Experiment:
                 cwd=scratch,
                 env=env,
                 timeout=self._timeout,
-                must_kill=lambda pid: memory.used_bytes(pid) > memory.MAX_TEST_BYTES,
+                must_kill=memory.exceeds_limit,
             )
             called = dict.fromkeys(record.read_text(encoding="utf-8").split())
         return done.ok, [self._written[each] for each in called if each in self._written]

@@ -14,7 +14,7 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.common import process
+from book.common import memory, process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
@@ -90,11 +90,19 @@ def build(source: Path, code: Mapping[str, str], where: Path) -> None:
 def play(where: Path, tests: str, attempt: str = "") -> Played:
     """Runs the tests that a GoogleTest filter selects, with one attempt or with the real code."""
     command = ["./story", f"--gtest_filter={tests}"]
-    done = process.run(command, cwd=where, env={"STORY_ATTEMPT": attempt}, timeout=TIMEOUT_SECONDS)
+    done = process.run(
+        command,
+        cwd=where,
+        env={"STORY_ATTEMPT": attempt},
+        timeout=TIMEOUT_SECONDS,
+        must_kill=memory.exceeds_limit,
+    )
     text, aborts = BROKEN_INVARIANT.subn(r"aborted: \1", RECORD.sub("", done.output))
     lines = text.splitlines()
     if done.timed_out:
         lines.append(f"stopped: still running after {TIMEOUT_SECONDS} s")
+    elif done.code == -signal.SIGKILL:
+        lines.append(f"stopped: out of memory; the limit is {memory.MAX_TEST_BYTES // 10**6} MB")
     elif done.code < 0 and not aborts:
         lines.append(f"crashed: {signal.strsignal(-done.code)}")
     return Played(done.ok, lines, RECORD.findall(done.output))

@@ -117,6 +117,19 @@ export async function checkListings({ check, axe, browser, root }) {
     assert.match(await it.result(), /ran and passed.*your edits of raft\/raft_commit\.cpp/s);
   });
 
+  await step("an attempt fails until it is repaired, and its edit has its own key", async () => {
+    await page.goto(`${root}chapters/log.html`);
+    await page.locator("#attempt-keep-matching .listing-open").click();
+    assert.match(await it.result(), /✗ /);
+    await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
+    assert.match(await it.run(), /^\d+ tests ran and passed\./);
+    const keys = await page.evaluate(() => Object.keys(localStorage));
+    assert.deepEqual(
+      keys.filter((key) => key.includes("listings/log/")),
+      ["raft-step-by-step.listings/log/attempt:keep-matching/code/raft/log.cpp"],
+    );
+  });
+
   await step("at 390 px, removing the result channel's buffer blocks the loop", async () => {
     await resize(page, 390, 800);
     await page.goto(`${root}chapters/front-door.html`);

@@ -134,6 +134,15 @@ READER = (
 )
 AUTHOR = (
     Row("./book stage channel tree && ls tree/code/csp", r"channel\.hpp"),
+    Row("./book example 8 empty-message --attempt keep-matching", r"apply \[3/t2"),
+    Row("./book example log --attempt none", "choose one of always-replace", status=1),
+    Row("./book example log --tree tree", "that ./book stage LOG writes", status=1),
+    Row(
+        "./book stage log mine && sed -i 's/(committed, last)/(committed, lastIndex())/' "
+        "mine/code/raft/log.cpp && ./book example log empty-message --tree mine",
+        r"apply \[3/t2.*\n.*This run goes wrong",
+        status=1,
+    ),
     Row("./book scene rendezvous --svg scene.svg && cat scene.svg", "</svg>"),
     Row('cp -v "$ROOT/diagrams/scenarios/asks_first.txt" .', "asks_first"),
     Row("./book scenario asks_first.txt --rewrite --svg run.svg && cat run.svg", "</svg>"),

@@ -92,6 +92,13 @@ def test_each_attempt_is_played_and_must_do_the_harm_that_it_claims(record):
             play(square, add)
 
 
+def test_a_run_has_a_memory_limit(record, monkeypatch):
+    monkeypatch.setattr(story_program.memory, "MAX_TEST_BYTES", 50_000_000)
+    body = "std::string all(100'000'000, 'x');\nfor (volatile bool on = true; on;) {}\nreturn 0;"
+    recording = record(CODE, attempt("hoard", body, harms={"of-three": "stopped"}))
+    assert "the limit is 50 MB" in recording["outputs"]["of-three.hoard"]["lines"][0]
+
+
 def test_a_story_compiles_the_modules_that_it_reaches_without_their_tests():
     needed = {"code/a/a.hpp": "", "code/a/x.cpp": '#include "b/b.hpp"', "code/b/b.cpp": ""}
     others = {"code/a/a_test.cpp": '#include "c/c.hpp"', "code/c/c.cpp": ""}

@@ -12,9 +12,9 @@ from book.common.paths import ROOT
 from book.exercises import model
 from book.serving import browsers
 from bookext import etcd_notes, fill_twins
-from bookext.fill_answers import Answer, mark_listing
+from bookext.fill_answers import Answer, mark_attempts, mark_listing
 from weave.etcd import files, links
-from weave.pages import excerpts, render
+from weave.pages import attempts, excerpts, render
 from weave.trees.history import History
 
 MORE_CONF = f"""
@@ -98,6 +98,14 @@ def test_only_the_answers_twin_listing_bug_and_quotations_are_marked(site: Path)
     quoted = [code.text_content() for code in page.xpath("//code[@data-answers]")]
     assert quoted == ["send(doors_.propc, …)", "if (sent || !wait) return sent;"]
     assert page.xpath("//a[@class='write-it-link']/@href") == ["#exercise-one-answer"]
+
+
+def test_only_the_first_attempt_at_an_answer_stays_open(answer: Answer) -> None:
+    tried = attempts.of_chapter(answer.history, "front-door")
+    page = "".join(f'<figure id="attempt-{one.name}"></figure>' for one in tried)
+    first, *later = html.fromstring(mark_attempts(page, answer, tried))
+    assert first.get("data-replaces") == answer.exercise.id and not first.get("data-answers")
+    assert {one.get("data-answers") for one in later} == {answer.exercise.id}
 
 
 def test_a_shared_listing_keeps_its_other_function_with_its_value_and_note(answer: Answer) -> None:
