@@ -130,7 +130,15 @@ def _bugs(history: History, chapter: Chapter) -> list[object]:
 
 
 def _attempts(history: History, chapter: Chapter) -> list[object]:
-    """Returns the attempts that a test catches, in the form of deliberate bugs."""
+    """Returns the attempts that a test catches, in the form of deliberate bugs.
+
+    A repair must pass that test and those of the earlier attempts. The chapter's other tests also
+    require what the reader has yet to learn, and the wording of our log lines.
+    """
+
+    def tests(one: attempts.Attempt | None) -> list[str]:
+        return [*tests(one.previous), *filter(None, [one.dies])] if one else []
+
     return [
         {
             "attempt": one.name,
@@ -139,6 +147,7 @@ def _attempts(history: History, chapter: Chapter) -> list[object]:
             "before": [""] * len(one.real),  # only their number is needed
             "after": one.lines,
             "test": one.dies,
+            "options": {"filter": ":".join(f"{t}:*/{t}/*" for t in tests(one)), "omitted": []},
             "variant": f"attempt:{one.name}",
         }
         for one in attempts.of_chapter(history, chapter.slug)

@@ -122,7 +122,7 @@ export async function checkListings({ check, axe, browser, root }) {
     await page.locator("#attempt-keep-matching .listing-open").click();
     assert.match(await it.result(), /✗ /);
     await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
-    assert.match(await it.run(), /^\d+ tests ran and passed\./);
+    assert.match(await it.run(), /ran and passed\./);
     const keys = await page.evaluate(() => Object.keys(localStorage));
     assert.deepEqual(
       keys.filter((key) => key.includes("listings/log/")),

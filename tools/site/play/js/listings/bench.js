@@ -82,7 +82,7 @@ export class Bench {
   #run(command) {
     this.#start(async (isWanted) => {
       const files = this.#files();
-      const options = { ...command, first: this.bug?.test };
+      const options = { ...this.bug?.options, ...command, first: this.bug?.test };
       const result = await this.referee.test(files, options, this.#progress, isWanted);
       if (!isWanted()) return;
       this.tested = JSON.stringify(files);
@@ -214,7 +214,7 @@ export class Bench {
     else if (this.bug)
       this.#notify(
         this.bug.attempt
-          ? _("This copy has the attempt, for you to repair. Your own edits are kept apart.")
+          ? _("This copy has the attempt, and runs only the tests of the mistakes so far.")
           : _("This copy has the deliberate bug. Your own edits are kept apart."),
         button(_("Back to my code"), leave),
       );

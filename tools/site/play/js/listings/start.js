@@ -7,7 +7,7 @@
 //   threads     whether the tests run under the explorer
 //   functions   for each editable file, [name, first line, last line, whether a test executes it]
 //   bugs        {number, file, line, before, after, test, variant}; `number` is its box, from 0
-//   attempts    like `bugs`, with the name `attempt` instead of `number`
+//   attempts    like `bugs`, with the name `attempt` instead of `number`, and runTests' `options`
 //   commands    {filter, omitted} for each test command: see runTests
 
 import { _ } from "../../../../drawing/language.js";
@@ -63,7 +63,7 @@ function addButtons(listings) {
   }
   for (const bug of chapter.attempts) {
     const box = document.getElementById(`attempt-${bug.attempt}`);
-    const title = _("Edit this attempt until the chapter's tests pass in your browser");
+    const title = _("Edit this attempt until its tests pass in your browser");
     if (box) addToCaption(box, opener(_("Repair it"), title, { bug, box }));
   }
   for (const box of all(".b-run")) {
