@@ -27,14 +27,14 @@ using Call = Thread<Error>;
 // Appends or drops a proposal, and wins an election with one vote.
 struct ToyRaft {
   std::atomic<bool> hasLeader = true, isTransferring = false;
-  std::mutex logMutex;  // a run holds it to pause the event loop in an append
+  std::mutex logMutex;  // a run holds it to pause the event loop before a verdict
   std::string log;
 
   Error step(const Message& m) {
     if (m.type == MessageType::MsgVoteResp) hasLeader = true;
     if (m.type != MessageType::MsgProp) return {};
-    if (isTransferring) return Errc::ProposalDropped;
     const std::lock_guard lock(logMutex);
+    if (isTransferring) return Errc::ProposalDropped;
     for (const auto& entry : m.entries) log += text(log.empty() ? "" : ", ", entry.data);
     return {};
   }
@@ -56,7 +56,7 @@ void eventLoop(node::Doors doors, ToyRaft& raft, Channel<Unit> stop) {
 
 // Prints one row of the output.
 void sayRow(std::string label, const std::string& value) {
-  label.resize(17, ' ');
+  label.resize(7, ' ');
   say("  ", label, value);
 }
 
@@ -65,10 +65,11 @@ std::string describe(const std::optional<Error>& result) {
   return *result ? result->message() : "nil";
 }
 
+// Checks the exact error, but does not print it: the Predict exercise asks for it.
 void report(const Call& call, Error expected = {}) {
-  const std::string outcome = describe(call.result());
-  sayRow(call.name(), outcome);
-  EXPECT_EQ(outcome, describe(expected))
+  const std::optional<Error> result = call.result();
+  sayRow(call.name(), !result ? describe(result) : *result ? "fails" : "succeeds");
+  EXPECT_EQ(describe(result), describe(expected))
       << "The call for " << call.name() << " must return " << describe(expected) << ".";
 }
 
@@ -91,11 +92,10 @@ struct Example : testing::Test {
     return {color, [=, this] { return node.propose(ctx, text("color=", color)); }};
   }
 
-  Call deliver(const char* name, Message m) {
-    return {name, [=, this] { return node.step(csp::background(), m); }};
+  Call vote() {
+    const Message m{.type = MessageType::MsgVoteResp, .from = 2};
+    return {"vote", [=, this] { return node.step(csp::background(), m); }};
   }
-
-  Call vote() { return deliver("vote", {.type = MessageType::MsgVoteResp, .from = 2}); }
 
   // Lets a Put get as far as it can without a verdict, and then cancels it.
   Call putAndCancel(const char* color) {
@@ -185,22 +185,20 @@ TEST_F(Example, Election) {
 
 TEST_F(Example, WholeLife) {
   start(false);
-  say("No leader");
-  report(putAndCancel("blue"), Errc::Canceled);
+  say("Blue waits for the election");
+  const Call blue = put("blue");
   report(vote());
-  say("The node leads");
+  report(blue);
+  say("The node leads, and red's client cancels");
   report(putAndCancel("red"), Errc::Canceled);
-  report(put("green"));
-  say("The leader is handing over");
+  settle();  // red's append must finish before the transfer starts
+  say("The leader is handing over, and green's client cancels");
   raft.isTransferring = true;
-  report(put("yellow"), Errc::ProposalDropped);
-  report(deliver(
-      "pink, forwarded",
-      {.type = MessageType::MsgProp, .from = 2, .entries = {{.data = "color=pink"}}}));
+  report(putAndCancel("green"), Errc::Canceled);
   say("The node has stopped");
   stop.close();
   report(put("white"), Errc::Stopped);
-  reportLog("color=red, color=green");
+  reportLog("color=blue, color=red");
 }
 
 }  // namespace

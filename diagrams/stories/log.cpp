@@ -189,6 +189,7 @@ TEST_F(Example, LateMessage) {
   handleReady();
   advance();
   leader.commitTo(5);
+  say("the leader commits up to ", leader.committed());
   receive({.prev = 2, .last = 3, .commit = 2});
   sayCommitted();
   EXPECT_EQ(log.lastIndex(), 5) << "A late message must not delete acknowledged entries.";
@@ -237,10 +238,9 @@ TEST_F(Example, LateReport) {
   advance();
   sayOffset();
   const std::string afterReport = named(log.lastEntryId());
-  handleReady();
-  sayStorage();
-  EXPECT_EQ(named(written()), named(leader.allEntries()))
-      << "A follower must have written the entries that it acknowledges.";
+  writing = log.nextUnstableEnts();
+  EXPECT_EQ(named(writing), "[3/t3 4/t3 5/t4]")
+      << "A report about replaced entries must not drop the new entries.";
 
   const std::string look = afterReport == replacement ? "good" : "bad";
   const std::string second =
