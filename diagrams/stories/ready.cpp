@@ -53,8 +53,7 @@ struct OneReady : testing::Test, Cluster<Node> {
     return result;
   }
 
-  // Commits eleven entries, and returns the leader's accepted Ready for entry 12.
-  Ready proposeEntry12() {
+  void commitElevenEntries() {
     nodes.clear();
     network.clear();
     for (const NodeId id : {1, 2, 3}) add({.id = id}, {1, 2, 3});
@@ -67,6 +66,11 @@ struct OneReady : testing::Test, Cluster<Node> {
     roundTrip(1, 2);
     EXPECT_EQ(take(1, 2).commit, 11);  // Node 2 misses the announcement.
     settle();
+  }
+
+  // Returns the leader's accepted Ready for entry 12.
+  Ready proposeEntry12() {
+    commitElevenEntries();
     propose(1);
     const Ready rd = node(1).raw.ready();
     network = rd.messages;
@@ -111,13 +115,11 @@ struct OneReady : testing::Test, Cluster<Node> {
 
     node(2).save(rd);
     EXPECT_EQ(log(2).unstable().offset(), 12);
-    story.draw("write", {follower(), waiting(), disk(), queue("network", rd.messages)},
-               kLegend);
+    story.startFrom({follower(), waiting(), disk()});
 
     raw.advance(rd);
     EXPECT_EQ(log(2).unstable().offset(), 13);
     EXPECT_EQ(log(2).applied(), 11);
-    story.draw("advance", {follower(), waiting(), disk()});
     deliver(rd.messages.at(0));
     EXPECT_EQ(log(1).committed(), 12);
     settle();
@@ -136,9 +138,7 @@ struct OneReady : testing::Test, Cluster<Node> {
     step(take(3, 2));
     node(2).save(first);
     story.draw("stale", {follower(), waiting(), disk()}, kLegend);
-    const Row ignored = waiting();
     raw.advance(first);
-    story.startFrom({follower(), ignored});
     EXPECT_EQ(log(2).unstable().offset(), 12);
 
     const Ready second = raw.ready();
@@ -147,14 +147,12 @@ struct OneReady : testing::Test, Cluster<Node> {
     ASSERT_EQ(stepsOnAdvanceOf(raw).size(), 1);
     EXPECT_EQ(stepsOnAdvanceOf(raw)[0].term, 2);
     EXPECT_EQ(stepsOnAdvanceOf(raw)[0].logTerm, 1);
-    const Row report = waiting().under("The next Ready is accepted");
     node(2).save(second);
     raw.advance(second);
     EXPECT_EQ(log(2).unstable().offset(), 13);
-    story.draw("renewed", {report, follower().under("After its advance")});
   }
 
-  // Continues that branch with the vote that step 2's deliberate bug loses.
+  // Continues that branch with the vote that step 3's deliberate bug loses.
   void voteInAKnownTerm() {
     node(1).restart();
     local(1, MsgHup);
@@ -237,6 +235,199 @@ TEST_F(OneReady, Story) {
   voteInAKnownTerm();
   proposeOnASingleNode();
   bootstrap();
+}
+
+std::string indexes(const auto& entries) {
+  std::string result;
+  for (const auto& e : entries) result += text(result.empty() ? "" : " ", e.index);
+  return "[" + result + "]";
+}
+
+struct PowerCut {};
+
+// An application whose power fails after a chosen number of actions.
+struct Example : OneReady {
+  int actionsLeft = 0;
+  std::string lastAction;
+  bool isConfirmed = false;
+
+  void done(Node& node, const auto&... action) {
+    lastAction = text("node ", node.raw.id(), " ", action...);
+    if (--actionsLeft == 0) throw PowerCut();
+  }
+  void writeEntries(Node& node, const Ready& rd) {
+    if (rd.entries.empty()) return;
+    node.storage->append(rd.entries);
+    done(node, "writes entry ", rd.entries.back().index);
+  }
+  void writeHardState(Node& node, const Ready& rd) {
+    if (!rd.hardState) return;
+    node.storage->setHardState(*rd.hardState);
+    done(node, "writes commit index ", rd.hardState->commit);
+  }
+  void sendMessages(Node& node, const Ready& rd) {
+    if (rd.messages.empty()) return;
+    network.insert(network.end(), rd.messages.begin(), rd.messages.end());
+    done(node, "sends ", name(rd.messages[0].type));
+  }
+  void applyEntries(Node& node, const Ready& rd) {
+    for (const auto& e : rd.committedEntries) {
+      if (e.index == 12) isConfirmed = true;
+      done(node, "applies entry ", e.index);
+    }
+  }
+
+  void processInFieldOrder(Node& node) {
+    const Ready rd = node.raw.ready();
+    writeHardState(node, rd);
+    writeEntries(node, rd);
+    sendMessages(node, rd);
+    applyEntries(node, rd);
+    node.raw.advance(rd);
+  }
+
+  void process(Node& node) {
+    const Ready rd = node.raw.ready();
+    writeEntries(node, rd);
+    writeHardState(node, rd);
+    sendMessages(node, rd);
+    applyEntries(node, rd);
+    node.raw.advance(rd);
+  }
+
+  void replicate() {
+    propose(1);  // A client's write becomes entry 12.
+    process(node(1));
+    step(take(1, 2));  // Node 1's MsgApp reaches node 2.
+    process(node(2));
+    step(take(2, 1));  // The acknowledgement reaches node 1.
+    process(node(1));
+  }
+
+  // Node 2 receives entry 12 after its commit, and loses power after one write.
+  void cutBetweenWrites(void (Example::*application)(Node&)) {
+    commitElevenEntries();
+    propose(1);
+    write(1);
+    settle({2});
+    local(1, MsgBeat);
+    roundTrip(1, 2);
+    roundTrip(1, 2);
+    const Message m = take(1, 2);
+    step(m);
+    say("node 2 receives entry ", m.entries.at(0).index, " and commit index ", m.commit);
+    actionsLeft = 1;
+    EXPECT_THROW((this->*application)(node(2)), PowerCut);
+    say(lastAction, ", and the power fails");
+    say("on disk: last entry ", node(2).storage->lastIndex(), ", commit index ",
+        node(2).storage->initialState().hardState.commit);
+  }
+
+  Ready takeReady() {
+    const Ready rd = node(2).raw.ready();
+    const Message& m = rd.messages.at(0);
+    say("Ready: write ", indexes(rd.entries), ", ",
+        m.type == MsgAppResp ? text("acknowledge ", m.index)
+                             : text("send ", name(m.type)));
+    return rd;
+  }
+  std::string unstable() {
+    auto entries = log(2).allEntries();
+    std::erase_if(entries, [&](auto& e) { return e.index < log(2).unstable().offset(); });
+    return "unstable log " + indexes(entries);
+  }
+  void finish(const Ready& rd) {
+    node(2).save(rd);
+    node(2).raw.advance(rd);
+    say("advance: disk ends at ", node(2).storage->lastIndex(), ", ", unstable());
+  }
+  void receiveEntry() {
+    propose(1);
+    write(1);
+    const Message m = take(1, 2);
+    step(m);
+    say("node 2 receives entry ", m.entries.at(0).index);
+  }
+};
+
+TEST_F(Example, FieldOrder) {
+  cutBetweenWrites(&Example::processInFieldOrder);
+  ASSERT_DEATH(node(2).restart(), "the commit index that was saved lies in the log");
+  say("node 2 aborts when it restarts");
+  Row row = disk();
+  row.cells.push_back({.text = "?", .look = "bad"});
+  row.above = {pointer("commit index", node(2).storage->initialState().hardState.commit)};
+  story.draw("torn", {row});
+}
+
+TEST_F(Example, EntriesFirst) {
+  cutBetweenWrites(&Example::process);
+  node(2).restart();
+  local(1, MsgBeat);
+  settle();
+  say("node 2 restarts, and learns commit index ", log(2).committed());
+  EXPECT_EQ(log(2).committed(), 12) << "The node must catch up after its restart.";
+}
+
+TEST_F(Example, DuringWrite) {
+  commitElevenEntries();
+  receiveEntry();
+  const Ready first = takeReady();
+  receiveEntry();
+  finish(first);
+  const Ready second = takeReady();
+  finish(second);
+  deliver(first.messages.at(0));
+  deliver(second.messages.at(0));
+  const auto copies = std::ranges::count_if(
+      nodes, [](const auto& n) { return n.second.storage->lastIndex() == 13; });
+  say("node 1 commits entry ", log(1).committed(), ", which is on ", copies,
+      " of 3 disks");
+  EXPECT_EQ(copies, 2) << "A committed entry must be on the disks of a quorum.";
+  const bool isLost = second.entries.empty();
+  if (!isLost) return;
+  drawLanes("race",
+            {{.label = "application",
+              .bars = {{.from = 0, .to = 7, .text = "writes entry 12"},
+                       {.from = 8, .to = 12, .text = "acknowledges 13", .look = "bad"}}},
+             {.label = "unstable log",
+              .bars = {{.from = 0, .to = 3, .text = "12", .look = "waiting"},
+                       {.from = 3, .to = 7, .text = "12 and 13", .look = "waiting"},
+                       {.from = 7, .to = 12, .text = "empty", .look = "bad"}}}},
+            {.arrows = {{.from = 7, .to = 7, .text = "advance", .rows = {1, 2}}}});
+}
+
+TEST_F(Example, NewTerm) {
+  commitElevenEntries();
+  receiveEntry();
+  const Ready first = takeReady();
+  local(3, MsgHup);
+  step(take(3, 2));
+  say("node 2 receives MsgVote, and enters term ", node(2).raw.term());
+  finish(first);
+  finish(takeReady());
+  ASSERT_FALSE(node(2).raw.hasReady());
+  say("no work left; ", unstable());
+  EXPECT_EQ(log(2).unstable().offset(), 13) << "A written entry must be released.";
+}
+
+TEST_F(Example, PowerCuts) {
+  say("the power fails after           client sees   entry 12");
+  for (int actions = 1; !isConfirmed; ++actions) {
+    commitElevenEntries();
+    actionsLeft = actions;
+    ASSERT_THROW(replicate(), PowerCut);
+    network.clear();
+    for (const NodeId id : {2, 3}) node(id).restart();
+    local(2, MsgHup);
+    settle({1});
+    ASSERT_GE(log(3).committed(), 12);
+    const bool survives = *log(3).term(12) == 1;
+    lastAction.resize(32, ' ');
+    say(lastAction, isConfirmed ? "success       " : "no response   ",
+        survives ? "survives" : "is lost");
+    EXPECT_TRUE(survives || !isConfirmed) << "A confirmed write must survive.";
+  }
 }
 
 }  // namespace
