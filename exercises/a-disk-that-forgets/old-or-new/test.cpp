@@ -196,4 +196,26 @@ TEST(ReplaceFile, ChangesNoOtherFile) {
   }
 }
 
+// INV-DISK-2
+TEST(ReplaceFile, IsAtomicAndDurableAfterAnyInterruptedCall) {
+  for (const std::string bytes : {"", "short", "interrupted", "the longest content"}) {
+    const auto callAgain = [&](fs::MemoryDisk& after) {
+      if (HasFailure()) return;
+      SCOPED_TRACE("writing \"" + bytes + "\" after a power cut has left the files " +
+                   testing::PrintToString(*after.names()));
+      const std::string before = contentOf(after);
+      bool isAtomic = true;
+      after.afterEachChange([&] { isAtomic &= leavesOnly(after, before, bytes); });
+      ASSERT_FALSE(fs::replaceFile(after, "state", bytes)) << "the call must succeed";
+      ASSERT_TRUE(isAtomic) << "a second power cut must leave the old or the new content";
+      ASSERT_TRUE(leavesOnly(after, bytes, bytes)) << "the new content must be durable";
+    };
+    for (const bool exists : {true, false}) {
+      fs::MemoryDisk disk = exists ? diskWithTheOldFile() : fs::MemoryDisk();
+      disk.afterEachChange([&] { disk.powerCuts(callAgain); });
+      (void)fs::replaceFile(disk, "state", "interrupted");
+    }
+  }
+}
+
 }  // namespace

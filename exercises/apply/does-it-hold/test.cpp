@@ -117,4 +117,40 @@ TEST(Holds, ReadsExactlyTheNamedKeys) {
       << "b is the only key from aa on, and has version 2";
 }
 
+// INV-APPLY-1
+TEST(Holds, ForARangeExactlyIfForEachOfItsKeys) {
+  using Target = CompareTarget;
+  for (unsigned bits = 0; bits < 16; ++bits) {
+    mvcc::Store kv;
+    for (const char* key : {"a", "b", "c", "d"}) kv.put(key, "");
+    std::string changed;
+    for (unsigned i = 0; i < 4; ++i) {
+      if (bits >> i & 1U) changed += "abcd"[i];
+    }
+    for (const char key : changed) kv.put({key}, "x", 7);
+    for (const auto target :
+         {Target::Version, Target::Create, Target::Mod, Target::Value, Target::Lease}) {
+      for (const auto result : {CompareResult::Equal, CompareResult::NotEqual,
+                                CompareResult::Less, CompareResult::Greater}) {
+        for (int n = 0; n < 8; ++n) {
+          Compare c{.result = result, .target = target, .value = n == 0 ? "" : "x"};
+          c.version = c.createRevision = c.modRevision = c.lease = n;
+          std::string failing;
+          for (const char* key : {"a", "b", "c"}) {
+            c.key = key;
+            if (!apply::holds(kv, c)) failing += key;
+          }
+          c.key = "a";
+          c.rangeEnd = "d";
+          ASSERT_EQ(apply::holds(kv, c), failing.empty())
+              << "a range needs all its keys, and the compare is false for {" << failing
+              << "} of a, b and c (CompareTarget " << static_cast<int>(target)
+              << ", CompareResult " << static_cast<int>(result) << ", operand " << n
+              << ", keys put twice {" << changed << "})";
+        }
+      }
+    }
+  }
+}
+
 }  // namespace

@@ -82,11 +82,21 @@ TEST(Covers, ExactlyTheRangesWhosePiecesAreAllPermitted) {
 }
 
 // INV-AUTH-2
-TEST(Covers, AnEmptyOrReversedIntervalLikeItsFirstKey) {
-  EXPECT_TRUE(isCovered({"b", "b"}) && isCovered({"b", "a"}))
-      << "the interval counts as the key b, which is permitted";
-  EXPECT_FALSE(isCovered({"m", "m"}) || isCovered({"m", "a"}))
-      << "the interval counts as the key m, which is not permitted";
+TEST(Covers, AnyEmptyOrReversedIntervalLikeItsFirstKey) {
+  for (unsigned bits = 0; bits < 32; ++bits) {
+    const auth::RangeSet none, role = roleWith(bits);
+    for (unsigned begin = 0; begin < 5; ++begin) {
+      for (unsigned end = 0; end <= begin; ++end) {
+        const Interval wanted{piecesFrom(begin, 4).begin, piecesFrom(end, 4).begin};
+        ASSERT_EQ(auth::covers(std::array{&none, &role, &none}, wanted),
+                  (bits >> begin & 1U) != 0)
+            << "the interval "
+            << testing::PrintToString(std::pair(wanted.begin, *wanted.end))
+            << " counts as its first key; the second of three roles is roleWith(" << bits
+            << ")";
+      }
+    }
+  }
 }
 
 }  // namespace

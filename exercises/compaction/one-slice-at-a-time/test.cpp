@@ -85,6 +85,8 @@ TEST(Slice, StartsNoPassWithoutACompaction) {
 }  // namespace mvcc
 
 // Tests added in release 1.5.0.
+#include <random>
+
 namespace mvcc {
 namespace {
 
@@ -135,6 +137,50 @@ TEST(Slice, EndsAPassWithoutRecords) {
     (void)store.compact(1);
     EXPECT_FALSE(store.compactSlice(1)) << "no record has a revision up to 1";
     EXPECT_EQ(store.finishedCompactRev(), 1) << "a pass without records must end too";
+  }
+}
+
+// `goal` is the store as the running pass must leave it, and `unvisited` counts the
+// records that the pass has yet to visit.
+TEST(Slice, FollowsTheRulesInRandomHistories) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 100; ++round) {
+    Store store = storeWith(""), goal = storeWith("");
+    std::int64_t pass = -1, finished = -1, unvisited = 0;
+    std::string calls;
+    for (int step = 0; step < 30; ++step) {
+      const std::string key(1, "abc"[random() % 3]);
+      const int n = static_cast<int>(random() % 4);
+      if (const auto action = random() % 6; action < 3) {
+        for (Store* each : {&store, &goal}) {
+          if (n == 0) each->deleteRange({key, "z"});
+          if (n != 0) each->put(key, "");
+        }
+        calls += (n == 0 ? "delete from " : "put ") + key + "; ";
+        continue;
+      } else if (action == 3 && store.currentRev() >= n &&
+                 !store.compact(store.currentRev() - n)) {
+        calls += "compact " + std::to_string(store.compactRev()) + "; ";
+      }
+      if (pass == finished && store.isCompacting()) {
+        pass = store.compactRev();
+        unvisited = 0;
+        for (const auto& [at, kv] : store.bucket()) unvisited += at.revision.main <= pass;
+        (void)goal.compact(pass);
+        finish(goal, 100);
+      }
+      const std::size_t maxRecords = 1 + random() % 3;
+      calls += "slice of " + std::to_string(maxRecords) + "; ";
+      const bool needsMore = store.compactSlice(maxRecords);
+      unvisited -= static_cast<std::int64_t>(maxRecords);
+      if (unvisited <= 0) finished = pass;
+      ASSERT_EQ(store.finishedCompactRev(), finished)
+          << calls << "a pass must end with the slice that visits its last record";
+      ASSERT_EQ(needsMore, store.isCompacting()) << calls << "return isCompacting()";
+      ASSERT_TRUE(pass == finished ? store.size() == goal.size()
+                                   : store.size() >= goal.size())
+          << calls << "the pass must remove only, and all, records obsolete at " << pass;
+    }
   }
 }
 

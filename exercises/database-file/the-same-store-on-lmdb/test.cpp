@@ -104,13 +104,6 @@ TEST(Reopened, HoldsExactlyTheRecordsOfEachSave) {
   ASSERT_TRUE(isSaved()) << "all three tombstones of revision 7 must be saved";
 }
 
-TEST_F(Save, ErasesRecordsThatHaveNoSuccessor) {
-  put("a");
-  ASSERT_FALSE(save()) << "one record fits, so save must succeed";
-  ASSERT_FALSE(lmdb_.save({})) << "a state without records must be saved too";
-  EXPECT_EQ(found().keys.size(), 0U) << "a record that `now` lacks must be erased";
-}
-
 TEST_F(Save, UpdatesEveryBucketWithoutANewRecord) {
   for (const backend::Rows& rows :
        {backend::Rows{{"a", "1"}, {"b", "1"}}, backend::Rows{{"b", "2"}, {"c", ""}},
@@ -149,13 +142,22 @@ TEST_F(Save, DoesNotRewriteRecordsAfterACompaction) {
   EXPECT_FALSE(save()) << "the large record stays, and must not be written again";
 }
 
-TEST_F(Save, ErasesSomeRecordsOfARevision) {
-  backend::Database now;
-  for (const int sub : {0, 1, 2}) now.keys.emplace({{2, sub}, sub == 2}, {});
-  ASSERT_FALSE(lmdb_.save(now)) << "three records fit, so save must succeed";
-  now.keys.erase({{{2, 0}, false}, {{2, 2}, true}});
-  EXPECT_TRUE(!lmdb_.save(now) && recordsOf(found()) == recordsOf(now))
-      << "a put and a tombstone must be erased, although their revision keeps a record";
+// Each round saves four new records, and then erases a different subset of them.
+TEST_F(Save, ErasesAnySubsetOfTheRecords) {
+  for (unsigned kept = 0; kept < 16; ++kept) {
+    backend::Database all, some;
+    std::string words;
+    for (unsigned i = 0; i < 4; ++i) {
+      const mvcc::BucketKey at{{240 + 2 * kept + i / 3, i % 3}, i == 2};
+      all.keys.emplace(at, {});
+      if (kept >> i & 1U) some.keys.emplace(at, {});
+      words += kept >> i & 1U ? " kept" : " erased";
+    }
+    ASSERT_TRUE(!lmdb_.save(all) && recordsOf(found()) == recordsOf(all))
+        << "four new records must replace all stored records in round " << kept;
+    ASSERT_TRUE(!lmdb_.save(some) && recordsOf(found()) == recordsOf(some))
+        << "three records of one revision and one of the next must be:" << words;
+  }
 }
 
 }  // namespace

@@ -84,4 +84,36 @@ TEST_F(EtcdArrives, TheScansEndWithoutLeasesAndCanResume) {
   EXPECT_EQ(leader_.at(400), "8 has 0 ") << "the scans resume after checkpoints were on";
 }
 
+// Bits 0 to 2 give the leases 1 to 3 a checkpoint, and bits 3 to 5 a keep-alive.
+TEST(Checkpoints, AreProposedUntilTheyAreGoneWithAnyKeepAlives) {
+  for (unsigned bits = 0; bits < 64; ++bits) {
+    lease::test::Leader leader;
+    std::vector<lease::Id> left, renewed;
+    for (const int id : {1, 2, 3}) {
+      leader.grant(id, 1000, 0);
+      if (bits >> (id - 1) & 1U) left.push_back(id);
+      if (bits >> (id + 2) & 1U) renewed.push_back(id);
+    }
+    SCOPED_TRACE("checkpoints of " + testing::PrintToString(left) +
+                 ", and a lost round with keep-alives of " +
+                 testing::PrintToString(renewed));
+    for (const lease::Id id : left) leader.state.leases.at(id).remainingTtl = 700;
+    leader.lessor.setPolicy({.writesCheckpoints = false});
+    leader.round({{renewed.begin(), renewed.end()}, 100}, true);
+    for (; !left.empty(); left.pop_back()) {
+      const std::string proposed = leader.round({.began = 200}, true);
+      for (const auto& [id, lease] : leader.state.leases) {
+        ASSERT_EQ(proposed.find(base::text(id, " has 0")) != proposed.npos,
+                  lease.remainingTtl != 0)
+            << "exactly " << testing::PrintToString(left)
+            << " must be cleared now, but the round proposes: " << proposed;
+      }
+      leader.state.leases.at(left.back()).remainingTtl = 0;
+    }
+    ASSERT_EQ(leader.at(300), "") << "no checkpoint is left";
+    leader.state.leases.at(2).remainingTtl = 1;
+    ASSERT_EQ(leader.at(400), "") << "the scans must end when one has found nothing";
+  }
+}
+
 }  // namespace

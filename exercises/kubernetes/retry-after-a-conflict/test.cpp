@@ -91,17 +91,6 @@ Result<std::string> reject(const Object&) {
   return Error(Errc::Expired);
 }
 
-TEST(Update, ReturnsTheRevisionOfItsOwnWrite) {
-  Pods pods;
-  pods.put("web", "a");
-  pods.put("web", "b");
-  pods.putNode();
-  EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", append("!"), {{"web", "a", 2}})),
-            "web=b!@5")
-      << "another key was written at revision 4, so the update of b has revision 5";
-  EXPECT_EQ(pods.etcd.takeCalls(), "Txn Txn ") << "a retry needs no extra read";
-}
-
 // The object is a at revision 2, b at 3, and a again at 4.
 TEST(Update, HasTheSameResultWithAnyCachedObject) {
   for (const Object& cached : {Object{"web", "a", 2}, {"web", "b", 3}, {"web", "a", 4}}) {
@@ -138,19 +127,6 @@ TEST(Update, ChecksTheResultOfTryUpdateInARetryToo) {
          "read";
 }
 
-TEST(Update, ReturnsTheErrorOfItsFirstCallToEtcd) {
-  for (const auto& cached : {std::optional<Object>(), {Object{"web", "a", 2}}}) {
-    for (const UpdateFunction& each : {append(""), append("!"), UpdateFunction(reject)}) {
-      Pods pods;
-      pods.put("web", "a");
-      pods.etcd.nextError = base::Errc::DeadlineExceeded;
-      ASSERT_EQ(pods.storage.guaranteedUpdate("web", each, cached).error(),
-                base::Errc::DeadlineExceeded)
-          << "the caller must receive etcd's error, with or without a cached object";
-    }
-  }
-}
-
 TEST(Update, HasNoLimitOnRetries) {
   Pods pods;
   int writes = 0;
@@ -161,6 +137,70 @@ TEST(Update, HasNoLimitOnRetries) {
   const auto clear = [](const Object&) { return Result<std::string>(""); };
   EXPECT_EQ(wordsOf(pods.storage.guaranteedUpdate("web", clear)), "web=@152")
       << "the new data, which is empty, must be stored after 150 other writes";
+}
+
+// Runs an update of "a". One of `events` happens before each call to etcd: another client
+// deletes the object or puts that data, or the response is lost.
+void checkUpdate(const UpdateFunction& function, const std::optional<Object>& cached,
+                 const std::vector<std::string>& events) {
+  Pods pods;
+  for (const char* data : {"b", "a"}) pods.put("web", data);
+  Result<Object> current = Object{"web", "a", 3};
+  std::int64_t revision = 3;  // counts only the other client's writes
+  std::size_t calls = 0, lostCall = 0;
+  pods.etcd.beforeCall = [&, count = retryLimit()] {
+    count();
+    const std::string event = ++calls <= events.size() ? events[calls - 1] : "nothing";
+    if (event == "lost") {
+      pods.etcd.nextError = base::Errc::DeadlineExceeded;
+      if (lostCall == 0) lostCall = calls;
+    } else if (event == "delete") {
+      pods.erase("web");
+      if (current) ++revision;
+      current = Error(Errc::NotFound);
+    } else if (event != "nothing") {
+      pods.put("web", event);
+      current = Object{"web", event, ++revision};
+    }
+    pods.putNode();
+    ++revision;
+  };
+  const Result<Object> result = pods.storage.guaranteedUpdate("web", function, cached);
+  ASSERT_EQ(pods.etcd.takeCalls().find("Txn Range"), std::string::npos)
+      << "a retry needs no extra read";
+  if (lostCall != 0) {
+    ASSERT_TRUE(calls == lostCall && result.error() == base::Errc::DeadlineExceeded)
+        << "etcd's error must be returned at once";
+    return;
+  }
+  const Result<std::string> data = current ? function(*current) : current.error();
+  if (data && *data != current->data) current = Object{"web", *data, ++revision};
+  ASSERT_EQ(wordsOf(result), data ? wordsOf(current) : data.error().message())
+      << "the result must be that of tryUpdate for the current object";
+  ASSERT_EQ(pods.etcd.revision(), revision) << "only changed data is written, and once";
+}
+
+// INV-KUBERNETES-1
+TEST(Update, FollowsTheRulesWhateverHappensBeforeEachCall) {
+  const std::string kinds[] = {"nothing", "lost", "delete", "a", "b", "a!"};
+  const std::pair<const char*, UpdateFunction> functions[] = {
+      {"appends !", append("!")},
+      {"returns b", [](const Object&) { return Result<std::string>("b"); }},
+      {"rejects b", [](const Object& old) {
+         return old.data == "b" ? reject(old) : append("!")(old);
+       }}};
+  for (const auto& [name, function] : functions) {
+    for (const auto& cached :
+         {std::optional<Object>(), {Object{"web", "b", 2}}, {Object{"web", "a", 3}}}) {
+      for (unsigned i = 0; i < 6 * 6 * 2 && !HasFailure(); ++i) {
+        const std::vector events{kinds[i % 6], kinds[i / 6 % 6], kinds[i / 36]};
+        SCOPED_TRACE(base::text(
+            "tryUpdate ", name, "; cached: ", cached ? wordsOf(*cached) : "nothing",
+            "; events (see checkUpdate): ", testing::PrintToString(events)));
+        checkUpdate(function, cached, events);
+      }
+    }
+  }
 }
 
 }  // namespace

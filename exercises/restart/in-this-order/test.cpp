@@ -179,24 +179,6 @@ TEST(CarryOut, WritesAndAppliesALeadersSnapshot) {
       << "a Ready with a snapshot but no committed entries must be applied";
 }
 
-TEST(CarryOut, AppliesNothingAfterAFailedWrite) {
-  Follower follower;
-  (void)follower.node.step({.type = MessageType::MsgApp,
-                            .to = 2,
-                            .from = 1,
-                            .term = 2,
-                            .logTerm = 1,
-                            .index = 2,
-                            .entries = {{.term = 2, .index = 3, .data = "tea"}},
-                            .commit = 3});
-  follower.disk.failNextSync();
-  ASSERT_TRUE(carryOut(follower.node, follower.member, discard))
-      << "the write has failed, so its error must be returned";
-  EXPECT_EQ(follower.notes.save(), "") << "a Ready is applied only after it is written";
-  EXPECT_EQ(follower.node.status().applied, 2U)
-      << "advance must not report a Ready as done after a failed write";
-}
-
 TEST(CarryOut, SendsNothingWhenALeadersDiskHasFailed) {
   Follower elected;
   (void)elected.node.campaign();
@@ -221,24 +203,61 @@ TEST(CarryOut, AdvancesOnlyAfterApplyHasSucceeded) {
       << "advance must not report a Ready as done unless apply has succeeded";
 }
 
-TEST(CarryOut, PassesAMembershipChangeToRaftAndBack) {
-  Follower follower;
-  const raftpb::ConfChange removal{.type = raftpb::ConfChangeType::ConfChangeRemoveNode,
-                                   .nodeId = 2};
-  (void)follower.node.step({.type = MessageType::MsgApp,
-                            .to = 2,
-                            .from = 1,
-                            .term = 2,
-                            .logTerm = 1,
-                            .index = 2,
-                            .entries = {{.type = raftpb::EntryType::EntryConfChange,
-                                         .term = 2,
-                                         .index = 3,
-                                         .data = marshal(removal)}},
-                            .commit = 3});
-  (void)carryOut(follower.node, follower.member, discard);
-  EXPECT_TRUE(follower.member.isRemoved())
-      << "the callback must return the members that applyConfChange returns";
+// A committed entry arrives, with any subset of four more messages.
+// INV-RESTART-1
+TEST(CarryOut, DoesAllOrNothingForAnyMixOfMessages) {
+  const raftpb::ConfChange change{.type = raftpb::ConfChangeType::ConfChangeRemoveNode,
+                                  .nodeId = 2};
+  const raftpb::Entry tea{.term = 2, .index = 3, .data = "tea"};
+  const raftpb::Entry removal{.type = raftpb::EntryType::EntryConfChange,
+                              .term = 2,
+                              .index = 4,
+                              .data = marshal(change)};
+  const std::pair<const char*, Message> inputs[] = {
+      {"an entry",
+       {.type = MessageType::MsgApp,
+        .logTerm = 1,
+        .index = 2,
+        .entries = {tea},
+        .commit = 3}},
+      {", a heartbeat", {.type = MessageType::MsgHeartbeat}},
+      {", a gap", {.type = MessageType::MsgApp, .logTerm = 2, .index = 9}},
+      {", a vote request", {.type = MessageType::MsgVote}},
+      {", its removal",
+       {.type = MessageType::MsgApp,
+        .logTerm = 2,
+        .index = 3,
+        .entries = {removal},
+        .commit = 4}}};
+  for (unsigned bits = 1; bits < 64; bits += 2) {
+    const bool isRemoved = bits & 16U, fails = bits & 32U;
+    Follower follower;
+    std::string words = fails ? "a member whose disk fails gets " : "a member gets ";
+    int received = 0, sent = 0;
+    for (unsigned i = 0; i < 5; ++i) {
+      if (!(bits >> i & 1U)) continue;
+      Message m = inputs[i].second;
+      m.from = 1;
+      m.to = 2;
+      m.term = 2;
+      (void)follower.node.step(m);
+      words += inputs[i].first;
+      ++received;
+    }
+    SCOPED_TRACE(words);
+    if (fails) follower.disk.failNextSync();
+    const base::Error error =
+        carryOut(follower.node, follower.member, [&](const Message&) { ++sent; });
+    ASSERT_EQ(bool(error), fails) << "carryOut must fail exactly if the disk fails";
+    ASSERT_EQ(sent, fails ? 0 : received) << "send all responses, after the write";
+    ASSERT_EQ(follower.notes.save(), fails ? "" : "tea\n") << "apply after the write";
+    ASSERT_EQ(follower.node.status().applied, fails ? 2U : 3U + isRemoved)
+        << "call advance exactly if the Ready is done";
+    if (fails) continue;
+    ASSERT_FALSE(follower.node.hasReady()) << "no Ready may be left";
+    ASSERT_EQ(follower.member.isRemoved(), isRemoved)
+        << "the callback must return the members that applyConfChange returns";
+  }
 }
 
 }  // namespace

@@ -103,49 +103,54 @@ TEST_F(Member, IgnoresADelayedResponseToAnEarlierBatch) {
 }  // namespace
 
 // Tests added in release 1.5.0.
+#include <random>
+#include <vector>
+
 namespace {
 
 // INV-SERVER-3
-TEST_F(Member, ReleasesEveryBatchWhoseReadIndexIsApplied) {
-  char name = 'a';
-  for (const raft::Index readIndex : {9U, 7U, 7U, 5U, 0U}) {
-    addRead(name++);
-    respond(ask(), readIndex);
-    if (HasFailure()) return;
+TEST(Reads, ProceedExactlyWhenTheyMayInRandomHistories) {
+  std::mt19937 random(1);
+  for (int round = 0; round < 300; ++round) {
+    server::Reads reads(2);
+    std::vector<int> calls;            // how often each read was called
+    std::vector<raft::Index> indexes;  // the read index of each confirmed read
+    // Each request's ID, and the number of reads that began before its first attempt.
+    std::vector<std::pair<base::Bytes, std::size_t>> requests = {{"", 0}, {"unknown", 0}};
+    raft::Index applied = 0;
+    std::string history;
+    for (int step = 0; step < 50 && requests.size() < reads.kMostQuestions; ++step) {
+      const auto action = random() % 5;
+      if (action == 0) {
+        history += "read " + std::to_string(calls.size()) + "; ";
+        reads.add([&calls, i = calls.size()] { ++calls[i]; });
+        calls.push_back(0);
+      } else if (action == 1 && indexes.size() < calls.size()) {
+        const bool isRetry = indexes.size() < requests.back().second;
+        history +=
+            (isRetry ? "retry #" : "ask #") + std::to_string(requests.size()) + "; ";
+        const auto id = isRetry ? reads.askAgain() : reads.ask();
+        ASSERT_TRUE(id) << history << "exactly the confirmed reads must leave the queues";
+        requests.emplace_back(*id, isRetry ? requests.back().second : calls.size());
+      } else if (action == 2 || action == 3) {
+        const std::size_t n = random() % requests.size();
+        const raft::Index index = applied / 2 + random() % 6;
+        history += "#" + std::to_string(n) + " returns " + std::to_string(index) + "; ";
+        reads.confirm({.index = index, .requestCtx = requests[n].first});
+        indexes.resize(std::max(indexes.size(), requests[n].second), index);
+      } else if (action == 4) {
+        if (random() % 4 == 0) applied += 1 + random() % 4;
+        history += "apply " + std::to_string(applied) + "; ";
+        reads.apply(applied);
+        for (std::size_t i = 0; i < calls.size(); ++i) {
+          ASSERT_EQ(calls[i], i < indexes.size() && indexes[i] <= applied ? 1 : 0)
+              << history << "read " << i
+              << " must proceed once, when the index of its batch's first response is "
+                 "applied";
+        }
+      }
+    }
   }
-  EXPECT_EQ(apply(0), "e") << "read e must proceed: its read index is 0";
-  EXPECT_EQ(apply(8), "bcd") << "the reads with the indexes 7, 7 and 5 must proceed";
-  EXPECT_EQ(apply(8), "") << "a read must be called only once";
-  EXPECT_EQ(apply(9), "a") << "read a must proceed at index 9";
-}
-
-TEST_F(Member, ReleasesABatchWhileOtherReadsWait) {
-  addRead('a');
-  const base::Bytes first = ask();
-  addRead('b');
-  respond(first, 7);
-  const base::Bytes second = ask();
-  addRead('c');
-  ASSERT_EQ(apply(7), "a") << "read a must proceed while the request for b is in flight";
-  respond(second, 7);
-  ASSERT_EQ(apply(7), "b") << "read b must proceed, although no new entry was applied";
-  respond(ask(), 7);
-  EXPECT_EQ(apply(7), "c") << "read c must stay in next_ until its own request starts";
-}
-
-TEST_F(Member, UsesOnlyTheFirstResponseToItsOwnAttempts) {
-  respond("unknown", 1);
-  addRead('a');
-  const base::Bytes first = ask();
-  const base::Bytes second = reads.askAgain().value_or(base::Bytes());
-  (void)reads.askAgain();
-  respond("unknown", 1);
-  respond({}, 1);
-  EXPECT_EQ(apply(1), "") << "a response with an unknown or empty ID confirms nothing";
-  respond(second, 7);
-  respond(first, 9);
-  EXPECT_EQ(apply(7), "a") << "read a must proceed: its second attempt returned index 7";
-  EXPECT_EQ(apply(9), "") << "a second response must not release the read again";
 }
 
 }  // namespace

@@ -165,28 +165,6 @@ snap::Found foundOn(MemoryDisk& disk) {
   return all;
 }
 
-TEST(HardState, IsDurableWithAllEntriesWhenSaveReturns) {
-  for (const raft::Term term : {1U, 2U}) {
-    for (const auto& [last, commit] : {std::pair(7U, 7U), {9U, 7U}, {9U, 8U}, {9U, 9U}}) {
-      MemoryDisk disk;
-      DiskStorage storage = follower(disk);
-      const raftpb::HardState state{.term = term, .vote = term, .commit = commit};
-      raftpb::Entries entries;
-      for (raft::Index i = 8; i <= last; ++i)
-        entries.push_back({.term = term, .index = i});
-      ASSERT_FALSE(storage.save(state, entries, stateAt(7))) << "the disk has not failed";
-      bool isDurable = true;
-      disk.powerCuts([&](MemoryDisk& after) {
-        const snap::Found all = foundOn(after);
-        isDurable &= all.state == state && all.entries == entries;
-      });
-      ASSERT_TRUE(isDurable) << "term " << term << ", the vote, commit index " << commit
-                             << " and " << entries.size()
-                             << " entries must all be durable";
-    }
-  }
-}
-
 TEST(HardState, KeepsItsTermAndVoteAtEveryMoment) {
   MemoryDisk disk;
   DiskStorage storage = *DiskStorage::create(disk, "node 1", kSmall);
@@ -241,6 +219,45 @@ TEST(OldFiles, AreDeletedUnlessACallFails) {
           << "the disk's call " << failed << " has failed, so its error must be returned";
       ASSERT_TRUE(keepsAll || (failed != "write" && failed != "File::sync"))
           << "no file may be deleted if " << failed << " fails";
+    }
+  }
+}
+
+// Entry 9 is longer than a sector, so a power cut can keep entry 8 alone.
+// INV-SNAPSHOT_FILES-1
+TEST(LeadersSnapshot, IsCrashSafeWithAnyTermEntriesAndCommitIndex) {
+  for (const raft::Term term : {1U, 2U}) {
+    raftpb::Entries entries;
+    for (raft::Index last = 7; last <= 9; ++last) {
+      if (last > 7)
+        entries.push_back(
+            {.term = term, .index = last, .data = std::string(last == 9 ? 520 : 0, 'x')});
+      for (raft::Index commit = 7; commit <= last && !HasFailure(); ++commit) {
+        SCOPED_TRACE(base::text("a snapshot at 7 with ", entries.size(),
+                                " entries, term ", term, " and commit index ", commit));
+        const raftpb::HardState state{.term = term, .vote = term, .commit = commit};
+        bool hasReturned = false;
+        const auto check = [&](MemoryDisk& after) {
+          if (HasFailure()) return;
+          snap::Found all;
+          ASSERT_TRUE(DiskStorage::open(after, all, kSmall))
+              << "the node must restart after every power cut";
+          const raft::Index index = all.snapshot.metadata.index;
+          ASSERT_TRUE(index == 7 || (all.entries.size() == 5 && all.state.commit == 5))
+              << "a power cut must leave the 5 old entries or the snapshot";
+          ASSERT_LE(all.state.commit, index + all.entries.size())
+              << "a power cut must not leave a commit index beyond the log";
+          ASSERT_TRUE(!hasReturned || (all.state == state && all.entries == entries))
+              << "the hard state and the entries must be durable after the return";
+        };
+        MemoryDisk disk;
+        DiskStorage storage = follower(disk);
+        disk.afterEachChange([&] { disk.powerCuts(check); });
+        ASSERT_FALSE(storage.save(state, entries, stateAt(7)))
+            << "the disk has not failed";
+        hasReturned = true;
+        disk.powerCuts(check);
+      }
     }
   }
 }

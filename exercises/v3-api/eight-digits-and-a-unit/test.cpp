@@ -86,4 +86,23 @@ TEST(Timeout, HasOnlyDigitsAndOneUnit) {
       << "the text 5m is valid, whatever follows the string_view in memory";
 }
 
+TEST(Timeout, ChecksEveryByteAtEveryPosition) {
+  const std::string_view digits = "0123456789", units = "HMSmun";
+  for (const char unit : units) {
+    for (const std::string number : {"0", "123", "00000000", "99999999", "999999999"}) {
+      for (std::size_t at = 0; at <= number.size(); ++at) {
+        const std::string_view allowed = at < number.size() ? digits : units;
+        std::string text = number + unit;
+        for (int byte = 0; byte < 256; ++byte) {
+          text[at] = static_cast<char>(byte);
+          ASSERT_EQ(timeoutOf(text).has_value(),
+                    number.size() <= 8 && allowed.find(text[at]) != allowed.npos)
+              << testing::PrintToString(text)
+              << ": a timeout is exactly one to eight digits and a unit";
+        }
+      }
+    }
+  }
+}
+
 }  // namespace

@@ -73,25 +73,38 @@ std::string split(const std::vector<std::size_t>& sizes, int watchers = 1) {
   return words;
 }
 
-TEST(Fragments, CountTheSizeOfEachEvent) {
-  EXPECT_EQ(split({100, 100, 100}), "100 100 100 ; ") << "300 bytes fit exactly";
-  EXPECT_EQ(split({150, 151}), "150 ... 151 ; ") << "301 bytes do not fit";
-  EXPECT_EQ(split({200, 200}), "200 ... 200 ; ") << "an event's prevKv counts too";
-  EXPECT_EQ(split({70, 250, 80, 90, 130}), "70 ... 250 ... 80 90 130 ; ")
-      << "each fragment takes, in order, the events that fit into 300 bytes";
-}
-
-TEST(Fragments, HoldAnOversizedEventAlone) {
-  EXPECT_EQ(split({500}), "500 ; ") << "a single event is never split or dropped";
-  EXPECT_EQ(split({70, 500, 80, 90, 500}), "70 ... 500 ... 80 90 ... 500 ; ")
-      << "an event above the limit shares its fragment with no other event";
-}
-
 // INV-WATCH-1
 TEST(Fragments, LeaveEarlierResponsesUnchanged) {
   EXPECT_EQ(split({70}, 2), "70 ; 70 ; ") << "each watcher must get its own response";
   EXPECT_EQ(split({250, 70}, 2), "250 ... 70 ; 250 ... 70 ; ")
       << "cut must not change the responses that are already in `out`";
+}
+
+// INV-WATCH-1
+TEST(Fragments, FollowTheRulesForAnyFourEvents) {
+  constexpr std::size_t kSizes[] = {0, 64, 100, 101, 200, 500};  // 0 is no event
+  for (unsigned choice = 1; choice < 6 * 6 * 6 * 6; ++choice) {
+    std::vector<std::size_t> sizes, sent;
+    for (unsigned rest = choice; rest > 0; rest /= 6) sizes.push_back(kSizes[rest % 6]);
+    if (std::erase(sizes, 0U) > 0) continue;
+    SCOPED_TRACE("events of " + testing::PrintToString(sizes) +
+                 " bytes, with room for 300 in a fragment, became " + split(sizes));
+    watch::Outbox outbox({.fragment = 364});
+    outbox.add({.id = 9, .wantsFragments = true}, 2, eventsOf(sizes));
+    for (const auto& part : outbox.take()) {
+      for (const auto& event : part.events) sent.push_back(watch::bytesOf({event}));
+      const std::size_t bytes = watch::bytesOf(part.events);
+      ASSERT_GT(bytes, 0U) << "a fragment must have an event";
+      ASSERT_TRUE(bytes <= 300 || part.events.size() == 1) << "a fragment is too large";
+      ASSERT_EQ(part.fragment, sent.size() < sizes.size())
+          << "all fragments but the last must have `fragment` set";
+      ASSERT_TRUE(!part.fragment || bytes + sizes[sent.size()] > 300)
+          << "a fragment must take as many events as fit";
+      ASSERT_TRUE(part.watchId == 9 && part.header.revision == 2)
+          << "every fragment must keep the other fields";
+    }
+    ASSERT_EQ(sent, sizes) << "every event must be sent once, in order";
+  }
 }
 
 }  // namespace

@@ -73,46 +73,47 @@ std::string damagedAt(std::size_t begin, std::size_t end, char filler) {
   return bytes;
 }
 
-constexpr std::pair<std::size_t, std::size_t> kPlaces[] = {
-    {32, 96}, {32, 1024}, {496, 560}, {504, 1032}, {512, 1536}, {1200, 2064}};
-
-// INV-WAL-3
-TEST(Damage, IsNotTornBecauseOfZerosOutsideTheRecord) {
-  for (const auto& [begin, end] : kPlaces) {
-    ASSERT_EQ(classify(damagedAt(begin, end, '\0')), "damaged")
-        << "the record from " << begin << " to " << end << " has data in all its sectors";
-  }
-}
-
-// INV-WAL-3
-TEST(PowerCut, CanLoseAnyPartOfARecord) {
-  struct Case {
-    std::size_t begin, end, from, to;
-  };
-  const Case cases[] = {{32, 96, 40, 96},        {32, 1024, 40, 512},
-                        {32, 1024, 512, 1024},   {496, 560, 512, 560},
-                        {504, 1032, 512, 1024},  {504, 1032, 1024, 1032},
-                        {1200, 2064, 1536, 2048}};
-  for (const auto& [begin, end, from, to] : cases) {
-    std::string bytes = damagedAt(begin, end, 'z');
-    bytes.replace(from, to - from, to - from, '\0');
-    const std::string zeros = "bytes " + std::to_string(from) + " to " +
-                              std::to_string(to - 1) + " of the record from " +
-                              std::to_string(begin) + " to " + std::to_string(end) +
-                              " are zero";
-    ASSERT_EQ(classify(bytes), "torn") << zeros;
-    ASSERT_EQ(classify(bytes, false), "damaged") << zeros << ", but another file follows";
-    for (const std::size_t at : {from, (from + to) / 2, to - 1}) {
-      bytes[at] = '\x80';
-      ASSERT_EQ(classify(bytes), "damaged") << zeros << ", except byte " << at;
-      bytes[at] = '\0';
-    }
-  }
-}
-
 TEST(Damage, MayBeLongerThanASector) {
   EXPECT_EQ(classify(without(513, 1535)), "damaged")
       << "these 1,022 zeros fill neither of their two sectors";
+}
+
+// Each bit of `lost` zeroes the record's bytes in one sector.
+// INV-WAL-3
+TEST(PowerCut, CanLoseAnySectorsOfARecordAtAnyOffset) {
+  for (const std::size_t begin : {32U, 496U, 504U, 512U, 1008U, 1200U}) {
+    for (const std::size_t end : {96U, 560U, 1024U, 1032U, 1536U, 2064U}) {
+      if (end < begin + 48) continue;
+      for (const char filler : {'\0', 'z'}) {
+        const std::string file = damagedAt(begin, end, filler);
+        const std::size_t first = (begin + 8) / 512, last = (end - 1) / 512;
+        for (unsigned lost = 0; lost < 2U << (last - first); ++lost) {
+          std::string bytes = file;
+          std::vector<std::pair<std::size_t, std::size_t>> zeros;
+          for (std::size_t i = first; i <= last; ++i) {
+            if (lost >> (i - first) & 1U)
+              zeros.emplace_back(std::max(begin + 8, 512 * i),
+                                 std::min(end, 512 * i + 512));
+          }
+          for (const auto& [from, to] : zeros)
+            bytes.replace(from, to - from, to - from, '\0');
+          SCOPED_TRACE(testing::Message()
+                       << "the record from " << begin << " to " << end << " has zeros in "
+                       << testing::PrintToString(zeros));
+          ASSERT_EQ(classify(bytes), lost != 0 ? "torn" : "damaged")
+              << "a record is torn exactly if its part of some sector is all zeros";
+          ASSERT_EQ(classify(bytes, false), "damaged") << "another file follows";
+          if (zeros.size() != 1) continue;
+          const auto [from, to] = zeros[0];
+          for (const std::size_t at : {from, (from + to) / 2, to - 1}) {
+            bytes[at] = '\x80';
+            ASSERT_EQ(classify(bytes), "damaged") << "byte " << at << " is not zero";
+            bytes[at] = '\0';
+          }
+        }
+      }
+    }
+  }
 }
 
 }  // namespace
