@@ -199,23 +199,51 @@ struct DuringClose : csp::Observer {
   std::function<void()> action;
 };
 
-EXPLORE(TheEnd, ReleasesItsMutexBeforeItTakesTheParents) {
-  const auto root = csp::withCancel(csp::background());
-  const auto child = csp::withCancel(root.context);
-  csp::Atomic<bool> hasRead = false;
-  bool wasUnlocked = true;
+// Pauses the cancellation of `paused` where it closes its channel. A second thread then
+// cancels `other`, and a third thread reads the error of `read`, which needs its mutex.
+// Returns whether the second and the third thread finished during the pause.
+std::pair<bool, bool> finishDuringPause(const csp::Cancellable& paused,
+                                        const csp::Cancellable& other,
+                                        const csp::Context& read) {
+  csp::Atomic<bool> hasCancelled = false, hasRead = false;
+  std::pair<bool, bool> finished = {true, true};
   std::optional<explore::Thread> canceller, reader;
   const DuringClose pause([&] {
-    canceller.emplace("canceller", [&] { child.cancel(); });
+    canceller.emplace("canceller", [&] {
+      other.cancel();
+      hasCancelled.store(true);
+    });
+    finished.first = csp::soon([&] { return hasCancelled.load(); });
     reader.emplace("reader", [&] {
-      std::ignore = child.context.err();
+      std::ignore = read.err();
       hasRead.store(true);
     });
-    wasUnlocked = csp::soon([&] { return hasRead.load(); });
+    finished.second = csp::soon([&] { return hasRead.load(); });
   });
-  root.cancel();
-  EXPECT_TRUE(wasUnlocked)
-      << "the child holds its own mutex while it waits for its parent's mutex";
+  paused.cancel();
+  return finished;
+}
+
+EXPLORE(TheEnd, NeverLocksTheChildAndThenTheParent) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withCancel(root.context);
+  EXPECT_TRUE(finishDuringPause(root, child, child.context).second)
+      << "a thread holds the child's mutex while it takes the parent's mutex";
+}
+
+EXPLORE(TheEnd, NeverLocksTheParentAndThenTheChild) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withCancel(root.context);
+  EXPECT_TRUE(finishDuringPause(child, root, root.context).second)
+      << "a thread holds the parent's mutex while it takes the child's mutex";
+}
+
+EXPLORE(TheEnd, LocksTheParentToLeaveItsChildren) {
+  const auto root = csp::withCancel(csp::background());
+  const auto child = csp::withCancel(root.context);
+  const auto [hasLeft, wasUnlocked] = finishDuringPause(root, child, root.context);
+  EXPECT_TRUE(wasUnlocked || !hasLeft)
+      << "the child must take its parent's mutex to leave the parent's set of children";
 }
 
 }  // namespace

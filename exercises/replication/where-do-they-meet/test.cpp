@@ -181,12 +181,6 @@ TEST(Meet, TheSearchEndsAtTheLeadersCompactedEntries) {
       << "the logs differ at entry 4, which is compacted, so no later probe can succeed";
 }
 
-TEST(Meet, AHintWithoutATermIsUsedAsItIs) {
-  LeadingNode leader({1, 1, 1, 1});
-  EXPECT_EQ(appends(leader.refused(4, {.term = 0, .index = 2})), "3-4")
-      << "a logTerm of 0 means that the term is unknown, so probe at the hinted index 2";
-}
-
 TEST(Meet, ARejectionCausesOneProbeAndAStaleRejectionNone) {
   for (const bool isReplicating : {false, true}) {
     LeadingNode leader({1, 1, 1, 1});
@@ -209,6 +203,48 @@ TEST(Meet, ARejectionCausesOneProbeAndAStaleRejectionNone) {
       ASSERT_TRUE(leader.of(2) == before)
           << "a stale rejection must not change the Progress";
       leader.replicate();
+    }
+  }
+}
+
+// The leader has sent four entries of term 1, and node 2 has acknowledged `match` of
+// them.
+void checkRejection(Index match, bool isUnreachable, Index rejected, EntryId hint) {
+  LeadingNode leader({1, 1, 1, 1});
+  if (match > 0) leader.acked(match);
+  if (isUnreachable) leader.unreachable();
+  tracker::Progress before = leader.of(2);
+  before.setRecentActive(true);  // as any response does
+  // A follower does not reject a probe at an index that it has acknowledged.
+  if (isUnreachable && rejected == match) return;
+  const auto sent = leader.refused(rejected, hint);
+  const tracker::Progress& after = leader.of(2);
+  const auto when =
+      base::text("[", toString(before), "] rejects index ", rejected, " with rejectHint ",
+                 hint.index, " and logTerm ", hint.term, ": ");
+  if (before.isStale(rejected)) {
+    ASSERT_TRUE(sent.empty() && after == before) << when << "ignore a stale rejection";
+    return;
+  }
+  ASSERT_TRUE(sent.size() == 1 && after.state() == tracker::StateType::StateProbe)
+      << when << "the rejection is not stale, so send one probe";
+  ASSERT_EQ(after.match(), match) << when << "the match must not change";
+  ASSERT_TRUE(sent[0].index == std::max(match, hint.index) ||
+              (match > 0 && sent[0].index == match))
+      << when << "the leader probes at the wrong index, " << sent[0].index;
+}
+
+TEST(Meet, AnyRejectionInAnyStateIsStaleOrCausesOneProbe) {
+  for (Index match = 0; match <= 4; ++match) {
+    for (Index rejected = 1; rejected <= 4; ++rejected) {
+      for (Index hint = 0; hint < rejected; ++hint) {
+        for (Term term = 0; term <= std::min<Term>(hint, 1); ++term) {
+          for (const bool isUnreachable : {false, true}) {
+            checkRejection(match, isUnreachable, rejected, {.term = term, .index = hint});
+            if (HasFailure()) return;
+          }
+        }
+      }
     }
   }
 }

@@ -145,4 +145,40 @@ TEST(Liveness, EveryNodeGetsKMaxRecoveryTicks) {
   }
 }
 
+TEST(Liveness, AClusterWithAnOutdatedLeaderRecovers) {
+  for (NodeId outdated = 1; outdated <= kNodes; ++outdated) {
+    for (NodeId current = 1; current <= kNodes; ++current) {
+      if (current == outdated) continue;
+      for (NodeId down = 0; down <= kNodes; ++down) {
+        MiniCluster cluster(Bug::None);
+        for (const NodeId leader : {outdated, current}) {
+          cluster.execute({What::Campaign, leader});
+          for (NodeId turn = 0; turn < 45; ++turn) {
+            const NodeId id = turn % kNodes + 1;
+            const bool isPartitioned = leader == current && id == outdated;
+            cluster.execute({isPartitioned ? What::Lose : What::Deliver, id});
+            cluster.execute({What::Ready, id});
+          }
+        }
+        cluster.execute({What::Crash, down});
+        const Index before = cluster.committed();
+        cluster.checkLiveness();
+        const auto when = testing::Message()
+                          << "leader " << outdated << " has missed the election of node "
+                          << current
+                          << (down == 0
+                                  ? ""
+                                  : ", and node " + std::to_string(down) + " is down");
+        ASSERT_EQ(cluster.violation(), "")
+            << when << ": false alarm; an accepted proposal may be lost";
+        for (NodeId id = 1; id <= kNodes; ++id) {
+          const auto& raw = rawNode(cluster, id);
+          ASSERT_TRUE(raw && raw->status().hardState.commit > before)
+              << when << ": node " << id << " has committed no new entry";
+        }
+      }
+    }
+  }
+}
+
 }  // namespace

@@ -128,29 +128,6 @@ TEST(AfterASnapshot, OnlyTheLeadersCurrentLogDecidesWhetherToContinue) {
   }
 }
 
-TEST(AfterASnapshot, AReportStartsAPausedProbeAndAcknowledgesNothing) {
-  for (const Index compacted : {3U, 7U}) {
-    for (const Index acked : {0U, 2U}) {
-      for (const bool failed : {false, true}) {
-        SentEarlier sent(compacted);
-        sent.leader.acked(acked);
-        const auto messages =
-            sent.leader.step({.type = MsgSnapStatus, .from = 2, .reject = failed});
-        const tracker::Progress& pr = sent.leader.of(2);
-        const char* when = failed ? "after a failure, " : "after a success, ";
-        ASSERT_EQ(name(pr.state()), "StateProbe") << when << "the leader must probe";
-        ASSERT_EQ(pr.match(), acked)
-            << when << "the match must stay: a report is not an acknowledgement";
-        ASSERT_EQ(pr.next(), failed ? acked + 1 : 6)
-            << when << "continue after the "
-            << (failed ? "last acknowledged entry" : "snapshot that was sent");
-        ASSERT_TRUE(pr.isPaused() && appends(messages).empty())
-            << when << "send no entries until the follower responds";
-      }
-    }
-  }
-}
-
 TEST(AfterASnapshot, AnUnexpectedReportLeavesTheProgressUnchanged) {
   for (const bool probes : {false, true}) {
     for (const bool failed : {false, true}) {
@@ -164,6 +141,37 @@ TEST(AfterASnapshot, AnUnexpectedReportLeavesTheProgressUnchanged) {
           << "no snapshot is in flight, so the report must cause no message";
       ASSERT_EQ(toString(leader.of(2)), before)
           << "no snapshot is in flight, so the report must be ignored";
+    }
+  }
+}
+
+TEST(AfterASnapshot, AnyReportStartsAPausedProbeAndAcknowledgesNothing) {
+  for (Index compacted = 3; compacted <= 8; ++compacted) {
+    for (Index acked = 0; acked < compacted; ++acked) {
+      for (const bool failed : {false, true}) {
+        SentEarlier sent(compacted);
+        sent.leader.acked(acked);
+        const auto messages =
+            sent.leader.step({.type = MsgSnapStatus, .from = 2, .reject = failed});
+        const tracker::Progress& pr = sent.leader.of(2);
+        const auto when =
+            base::text("the log begins at ", compacted + 1, ", the match is ", acked,
+                       ", and the snapshot at 5 ", failed ? "failed: " : "arrived: ");
+        ASSERT_EQ(name(pr.state()), "StateProbe") << when << "the leader must probe";
+        ASSERT_EQ(pr.match(), acked)
+            << when << "the match must stay: a report is not an acknowledgement";
+        const bool usesMatch = failed || acked > 5;
+        ASSERT_EQ(pr.next(), usesMatch ? acked + 1 : 6)
+            << when << "continue after the "
+            << (usesMatch ? "last acknowledged entry" : "snapshot that was sent");
+        ASSERT_TRUE(pr.isPaused() && appends(messages).empty())
+            << when << "send no entries until the follower responds";
+        const tracker::Progress before = pr;
+        for (const bool reject : {false, true}) {
+          sent.leader.step({.type = MsgSnapStatus, .from = 2, .reject = reject});
+          ASSERT_TRUE(pr == before) << when << "a further report must be ignored";
+        }
+      }
     }
   }
 }

@@ -114,6 +114,8 @@ TEST_F(StorageAppend, IsSentForAHardStateAlone) {
 }  // namespace
 
 // Tests added in release 1.5.0.
+#include "base/random.hpp"
+
 namespace {
 
 // Calls the private function, which an explicit instantiation of a template may name.
@@ -137,72 +139,6 @@ std::string responsesOf(const std::optional<Message>& work) {
   return all;
 }
 
-TEST_F(StorageAppend, CarriesEveryPromiseInOrderOnEveryCall) {
-  receiveAppend(1, {}, {entry(1, 1, "a")});
-  receiveAppend(1, {.term = 1, .index = 1}, {entry(1, 2, "b")});
-  std::ignore = node.campaign();
-  std::ignore = node.step({.type = MsgVote, .to = 1, .from = 3, .term = 2});
-  for (int call = 1; call <= 2; ++call) {
-    ASSERT_EQ(
-        responsesOf(messageFor(node, node.readyWithoutAccept())),
-        "MsgAppResp>2 MsgAppResp>2 MsgVoteResp>1 MsgVoteResp>3 MsgStorageAppendResp>1 ")
-        << "call " << call
-        << " must keep all promises, including the node's own vote and the rejection";
-  }
-}
-
-TEST_F(StorageAppend, CarriesTheOwnPromisesOfACandidateAndALeader) {
-  std::ignore = node.campaign();
-  ASSERT_EQ(responsesOf(write()), "MsgVoteResp>1 ")
-      << "expected the node's own vote, and no report, because no entry is unstable";
-  for (const raft::NodeId from : {2U, 3U}) {
-    std::ignore = node.step({.type = MsgVoteResp, .to = 1, .from = from, .term = 1});
-  }
-  const auto work = write();
-  ASSERT_EQ(responsesOf(work), "MsgAppResp>1 MsgStorageAppendResp>1 ")
-      << "expected the leader's own acknowledgement, and the report";
-  EXPECT_EQ(work->term + work->vote + work->commit, 0u)
-      << "the hard state did not change";
-}
-
-TEST_F(StorageAppend, ReportsEarlierEntriesOnlyTogetherWithOtherWork) {
-  std::ignore = node.step({.type = MsgVote, .to = 1, .from = 2, .term = 3});
-  receiveAppend(3, {}, {entry(3, 1, "a")});
-  write();
-  ASSERT_FALSE(write()) << "a report alone needs no message";
-
-  std::ignore =
-      node.step({.type = MsgHeartbeat, .to = 1, .from = 2, .term = 3, .commit = 1});
-  auto work = write();
-  ASSERT_EQ(responsesOf(work), "MsgStorageAppendResp>1 ")
-      << "the new commit index must be written, and storageAppendResp() has a report";
-  EXPECT_TRUE(work->term == 3 && work->vote == 2 && work->commit == 1)
-      << "the message must carry the whole hard state, even if only one field changed";
-
-  receiveAppend(3, {.term = 3, .index = 1}, {});
-  work = write();
-  ASSERT_EQ(responsesOf(work), "MsgAppResp>2 MsgStorageAppendResp>1 ")
-      << "the report must follow the promise, even if there is nothing to write";
-  EXPECT_EQ(work->term + work->vote + work->commit, 0u)
-      << "the hard state did not change";
-}
-
-TEST_F(StorageAppend, IsSentForAPromiseWithoutAReport) {
-  receiveAppend(1, {}, {});
-  write();
-  receiveAppend(1, {}, {});
-  EXPECT_EQ(responsesOf(write()), "MsgAppResp>2 ") << "a promise alone needs a message";
-}
-
-TEST_F(StorageAppend, ReportsASnapshot) {
-  const auto snapshot = std::make_shared<const raftpb::Snapshot>(raftpb::Snapshot{
-      .metadata = {.confState = {.voters = {1, 2, 3}}, .index = 9, .term = 1}});
-  std::ignore =
-      node.step({.type = MsgSnap, .to = 1, .from = 2, .term = 1, .snapshot = snapshot});
-  EXPECT_EQ(responsesOf(write()), "MsgAppResp>2 MsgStorageAppendResp>1 ")
-      << "a snapshot without entries needs the promise and the report too";
-}
-
 TEST_F(StorageAppend, CarriesEntriesAndASnapshotAloneOrTogether) {
   const raftpb::Entries entries = {entry(1, 10, "a"), entry(1, 11, "b")};
   const auto snapshot = std::make_shared<const raftpb::Snapshot>(
@@ -221,6 +157,97 @@ TEST_F(StorageAppend, CarriesEntriesAndASnapshotAloneOrTogether) {
   EXPECT_FALSE(
       messageFor(node, {.softState = raft::SoftState(), .committedEntries = entries}))
       << "the soft state and the committed entries are not written";
+}
+
+raft::Raft& raftOf(raft::RawNode& node);
+
+template <auto member>
+struct DirectAccess {
+  friend raft::Raft& raftOf(raft::RawNode& node) { return node.*member; }
+};
+template struct DirectAccess<&raft::RawNode::raft_>;
+
+// Returns a message that node 1 could receive next.
+Message randomMessage(const raft::Raft& core, base::Random& random) {
+  constexpr raftpb::MessageType kTypes[] = {MsgHup, MsgVote, MsgHeartbeat,
+                                            MsgApp, MsgApp,  MsgSnap};
+  const EntryId last = core.raftLog().lastEntryId();
+  Message m{.type = kTypes[random.below(6)],
+            .to = 1,
+            .from = 2,
+            .term = core.term(),
+            .logTerm = last.term,
+            .index = last.index};
+  if (m.type == MsgHup) return {.type = MsgHup};
+  if (core.state() == raft::StateType::StateCandidate && random.below(4) > 0) {
+    return {.type = MsgVoteResp, .from = 2 + random.below(2), .term = m.term};
+  }
+  if (m.term == 0 || random.below(4) == 0) ++m.term;
+  if (m.type == MsgVote) m.from += random.below(2);
+  if (m.type == MsgApp && random.below(2) == 0) {
+    m.entries = {entry(m.term, last.index + 1), entry(m.term, last.index + 2, "a")};
+  }
+  if (m.type == MsgSnap) {
+    m.snapshot = std::make_shared<const raftpb::Snapshot>(
+        raftpb::Snapshot{.metadata = {.confState = {.voters = {1, 2, 3}},
+                                      .index = last.index + 5,
+                                      .term = m.term}});
+  }
+  if (random.below(2) == 0) m.commit = last.index + m.entries.size();
+  return m;
+}
+
+void checkNextMessage(raft::RawNode& node) {
+  const std::vector<Message> promises = raftOf(node).msgsAfterAppend();
+  const raft::Ready rd = node.readyWithoutAccept();
+  const auto work = messageFor(node, rd);
+  ASSERT_TRUE(raftOf(node).msgsAfterAppend() == promises) << "do not change the promises";
+  ASSERT_EQ(work.has_value(),
+            rd.hardState || rd.snapshot || rd.entries.size() + promises.size() > 0)
+      << "return a message exactly if there is something to write or a promise";
+  if (!work) return;
+  ASSERT_TRUE(work->type == MsgStorageAppend && work->from == 1 &&
+              work->to == raft::kLocalAppendThread)
+      << "wrong type, sender or recipient";
+  ASSERT_TRUE(work->entries == rd.entries) << "the message must carry rd.entries";
+  ASSERT_TRUE(work->snapshot ? rd.snapshot && *work->snapshot == *rd.snapshot
+                             : !rd.snapshot)
+      << "the message must carry rd.snapshot";
+  const raftpb::HardState carried{
+      .term = work->term, .vote = work->vote, .commit = work->commit};
+  ASSERT_TRUE(carried == rd.hardState.value_or(raftpb::HardState()))
+      << "carry the whole hard state if it changed, and otherwise three zeros";
+  auto responses = work->responses;
+  if (rd.snapshot || raftOf(node).raftLog().hasNextOrInProgressUnstableEnts()) {
+    ASSERT_TRUE(!responses.empty() && responses.back().type == MsgStorageAppendResp)
+        << "the report must come last, but the responses are " << responsesOf(work);
+    responses.pop_back();
+  }
+  ASSERT_TRUE(responses == promises)
+      << "expected all " << promises.size()
+      << " promises, unchanged and in order, but got " << responsesOf(work);
+}
+
+TEST_F(StorageAppend, MatchesEveryReadyOfRandomRuns) {
+  for (unsigned seed = 0; seed < 150; ++seed) {
+    base::Random random(seed);
+    raft::RawNode fresh(
+        {.id = 1, .storage = disk({1, 2, 3}), .asyncStorageWrites = true});
+    std::string events;
+    for (int n = 0; n < 12; ++n) {
+      if (random.below(3) == 0) {
+        events += "\n  a Ready is accepted";
+        std::ignore = fresh.ready();
+      } else {
+        Message m = randomMessage(raftOf(fresh), random);
+        events += base::text("\n  ", name(m.type), " from=", m.from, " term=", m.term,
+                             " commit=", m.commit, " entries=", m.entries.size());
+        std::ignore = raftOf(fresh).step(std::move(m));
+      }
+      checkNextMessage(fresh);
+      ASSERT_FALSE(HasFailure()) << "after these events on node 1:" << events;
+    }
+  }
 }
 
 }  // namespace

@@ -63,6 +63,7 @@ TEST(Commit, IsNotToldTwice) {
 // Tests added in release 1.5.0.
 #include <set>
 
+#include "base/random.hpp"
 #include "raft/replication_test.hpp"
 #include "raft/votes_test.hpp"
 
@@ -88,7 +89,7 @@ struct Notification : testing::Test {
     return recipients;
   }
 
-  const std::multiset<NodeId> none, all = {2, 3, 4, 5};
+  const std::multiset<NodeId> all = {2, 3, 4, 5};
   raft::test::LeadingNode leader;
 };
 
@@ -119,14 +120,6 @@ TEST(Commit, ReachesALearner) {
       << "notify all followers, including node 3, which has no vote";
 }
 
-TEST_F(Notification, GoesToAllFollowersOnlyIfTheCommitIndexAdvances) {
-  ASSERT_EQ(afterAck(2, 4), none) << "node 2 was already sent commit index 1";
-  ASSERT_EQ(afterAck(3, 2), all) << "entry 2 is committed: notify each follower once";
-  ASSERT_EQ(afterAck(4, 2), none) << "node 4 was already sent commit index 2";
-  leader.step({.type = MessageType::MsgUnreachable, .from = 5});
-  EXPECT_EQ(afterAck(3, 4), all) << "notify all followers, even node 5, which is behind";
-}
-
 TEST_F(Notification, FollowsTheLeadersOwnAcknowledgement) {
   std::ignore =
       leader.raft.step({.type = MessageType::MsgProp, .entries = {raftpb::Entry()}});
@@ -137,15 +130,68 @@ TEST_F(Notification, FollowsTheLeadersOwnAcknowledgement) {
       << "the leader's own copy of entry 5 completes the majority";
 }
 
-TEST_F(Notification, GoesOnlyToTheLateFollower) {
-  afterAck(2, 3);
-  afterAck(3, 3);
-  leader.beat();  // sends nodes 4 and 5 the commit index 1, which is their match
-  ASSERT_EQ(afterAck(4, 2), std::multiset<NodeId>{4})
-      << "node 4 was last sent commit index 1 and can use 3, so notify only node 4";
-  ASSERT_EQ(afterAck(4, 3), none) << "node 4 was already sent commit index 3";
-  EXPECT_EQ(afterAck(5, 4), std::multiset<NodeId>{5})
-      << "node 5 was last sent commit index 1 and can use 3, so notify only node 5";
+// Steps an acknowledgement of new entries, and checks what each node is sent.
+void checkAck(raft::test::LeadingNode& leader, NodeId from, raft::Index index) {
+  auto before = leader.raft.tracker().progress;
+  before.at(from).maybeUpdate(index);
+  const raft::Index oldCommit = leader.raft.raftLog().committed();
+  const auto sent = leader.acked(index, from);
+  const raft::Index commit = leader.raft.raftLog().committed();
+  std::multiset<raft::Index> matches;
+  for (const auto& [id, pr] : before) matches.insert(pr.match());
+  const raft::Index median = *std::next(matches.begin(), 2);
+  ASSERT_EQ(commit, median > 1 ? median : 0)
+      << "commit the last entry of the leader's term that a majority has";
+  for (NodeId id = 2; id <= 5; ++id) {
+    const auto messages = raft::test::pick(sent, MessageType::MsgApp, id);
+    const auto& pr = before.at(id);
+    const bool isDue =
+        commit > oldCommit ? !pr.isPaused() : id == from && pr.canBumpCommit(commit);
+    if (isDue) {
+      ASSERT_TRUE(messages.size() == 1 && messages[0].commit == commit)
+          << "node " << id << " needs one message with commit index " << commit;
+      ASSERT_FALSE(leader.of(id).canBumpCommit(commit))
+          << "the Progress of node " << id << " must record the message";
+    } else if (id == from) {
+      ASSERT_TRUE(messages.empty() || !messages[0].entries.empty())
+          << "commit index " << commit << " is of no use to node " << id;
+    } else {
+      ASSERT_TRUE(messages.empty() && leader.of(id) == pr)
+          << "node " << id << " must be sent nothing, and keep its Progress";
+    }
+  }
+}
+
+TEST(Commit, IsSentExactlyWhereItIsNeededInRandomRuns) {
+  for (unsigned seed = 0; seed < 60; ++seed) {
+    base::Random random(seed);
+    raft::Config config;
+    config.maxInflightMsgs = seed % 2 == 0 ? 2 : 9;
+    raft::test::LeadingNode leader({1}, config);
+    std::string events =
+        base::text("node 1 leads five nodes from entry 2 on, with maxInflightMsgs ",
+                   config.maxInflightMsgs);
+    for (int n = 0; n < 30; ++n) {
+      const NodeId id = 2 + random.below(4);
+      const auto& pr = leader.of(id);
+      const raft::Index index = pr.match() + 1 + random.below(3);
+      const unsigned event = random.below(10);
+      if (event == 0) {
+        events += "; heartbeat";
+        leader.beat();
+      } else if (event == 1) {
+        events += base::text("; ", id, " is unreachable");
+        leader.step({.type = MessageType::MsgUnreachable, .from = id});
+      } else if (index > leader.last()) {
+        events += "; proposal";
+        leader.propose();
+      } else {
+        events += base::text("; ", id, " acknowledges ", index);
+        checkAck(leader, id, index);
+        ASSERT_FALSE(HasFailure()) << events;
+      }
+    }
+  }
 }
 
 }  // namespace
