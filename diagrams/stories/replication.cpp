@@ -5,14 +5,6 @@
 namespace story {
 namespace {
 
-const Line kPreceding{.name = "preceding",
-                      .file = "code/raft/raft_replicate.cpp",
-                      .text = "const Result<Term> prevTerm",
-                      .show = "prev = {prev}, prevTerm = {*prevTerm}"};
-const Line kConflict{.name = "conflict",
-                     .file = "code/raft/log.cpp",
-                     .text = "const Index conflict",
-                     .show = "last = {last}, conflict = {conflict}"};
 const Line kHint{
     .name = "hint",
     .file = "code/raft/raft_append.cpp",
@@ -69,74 +61,93 @@ struct Replication : testing::Test, Cluster<> {
     return result;
   }
 
-  // Starts with the logs of the opening scene. This stage's leader cannot commit, so the
+  // Elects node 1 while node 2 is partitioned. This stage's leader cannot commit, so the
   // commit indexes come from the disks.
-  void elect(int window) {
+  void elect(Index conflicts = 5, std::uint64_t maxSizePerMsg = raft::kNoLimit) {
     nodes.clear();
-    const std::vector<raft::Term> log = {1, 1, 1, 1, 1, 3, 3, 3};
+    std::vector<raft::Term> log(5, 1);
+    log.resize(3 + conflicts, 3);
     raft::Config config{.id = 1};
-    config.maxInflightMsgs = window;
+    config.maxInflightMsgs = 3;
+    config.maxSizePerMsg = maxSizePerMsg;
     add(config, {1, 2, 3}, log, {.term = 3, .commit = 8});
     add({.id = 2}, {1, 2, 3}, {1, 1, 1}, {.term = 1, .commit = 3});
     add({.id = 3}, {1, 2, 3}, log, {.term = 3, .commit = 8});
     local(2, MsgHup);
     step({.type = MsgVoteResp, .to = 2, .from = 1, .term = 2});  // before the partition
-    for (int i = 0; i < 5; ++i) propose(2);
+    step({.type = MsgProp, .to = 2, .from = 2, .entries = raftpb::Entries(conflicts)});
     write(2);
     network.clear();
     local(1, MsgHup);
     take(1, 2);
     roundTrip(1, 3);
+    take(1, 2);
   }
 
-  void copyOneEntry() {
+  // Starts again, and proposes the writes once node 3 has accepted the first probe.
+  void electAndPropose(int writes) {
+    elect();
+    roundTrip(1, 3);
+    story.startFrom({leader(2), leader(3), row(2), row(3)});
+    for (int i = 0; i < writes; ++i) propose(1);
+    write(1);
+  }
+
+  // Removes all messages of a link.
+  std::vector<Message> takeAll(NodeId from, NodeId to) {
+    std::vector<Message> taken;
+    for (const Message& m : std::exchange(network, {})) {
+      (m.from == from && m.to == to ? taken : network).push_back(m);
+    }
+    return taken;
+  }
+
+  void probe() {
+    elect();
     story.draw("start", {row(1), row(2).with({{"partitioned"}}), row(3)});
-    story.startFrom({leader(3), row(1), row(2), row(3)});
-    take(1, 2);
-    const Message probe = deliver(1, 3);
-    const Message confirmation = deliver(3, 1);
+    const auto indexesOnly = [this] {
+      Row result = leader(3);
+      result.note.clear();
+      return result;
+    };
+    story.startFrom({indexesOnly()});
+    const Message probe = deliver(1, 3), confirmation = deliver(3, 1);
     EXPECT_EQ(toString(of(2)), "StateProbe match=0 next=9 inactive");
     EXPECT_EQ(toString(of(3)), "StateReplicate match=8 next=9");
-    story.draw("probe", {leader(3), explained(probe), row(3), explained(confirmation)},
+    story.draw("probe",
+               {indexesOnly(), explained(probe), row(3), explained(confirmation)},
                {.legend = {{.text = "the entry that a MsgApp names, but does not carry",
                             .look = "absent"}}});
+  }
 
-    const std::vector<Row> before = {leader(2), leader(3), row(2), row(3)};
-    const Cell unsaved{.text = "not yet on disk", .look = "waiting"};
-    propose(1);
-    story.draw("propose", {row(1)}, {.legend = {unsaved}});
-    values(kPreceding, "for both followers");
-    story.startFrom(before);
-    write(1);
-    const Message append = take(1, 3);
+  void copyTheWrites() {
+    electAndPropose(4);
+    const std::vector<Message> sent = takeAll(1, 3);
     EXPECT_EQ(toString(of(2)), "StateProbe match=0 next=9 paused inactive");
-    EXPECT_EQ(toString(of(3)), "StateReplicate match=8 next=10 inflight=1");
-    story.draw("send", {leader(3).under("Pipelining: next advances"), explained(append),
+    EXPECT_EQ(toString(of(3)), "StateReplicate match=8 next=12 paused inflight=3[full]");
+    Row sender = leader(3).under("Pipelining: next advances until the window is full");
+    sender.below = {
+        {.from = of(3).match() + 1, .to = of(3).next() - 1, .text = "window"}};
+    story.draw("send", {sender, explained(sent.at(0)), explained(sent.at(1)),
+                        explained(sent.at(2)),
                         leader(2).under("Probing: next stays, and the leader pauses"),
                         lost(take(1, 2))});
 
-    step(append);
-    values(kConflict, "the new entry");
+    step(sent[0]);
     EXPECT_TRUE((*this)[3].msgs().empty()) << "the response must wait for the disk";
-    story.draw("check", {explained(append), row(3)},
+    story.draw("check", {explained(sent[0]), row(3)},
                {.guides = {{.from = 8, .to = 8, .text = "same term", .look = "good"}},
-                .legend = {unsaved}});
-    write(3);
+                .legend = {{.text = "not yet on disk", .look = "waiting"}}});
+    deliver(sent[1]);
+    deliver(sent[2]);
 
-    deliver(probe);
-    EXPECT_EQ(values(kConflict, "the late probe"), "last = 8, conflict = 0");
-    story.startFrom({leader(2), leader(3), row(2)});
-    Row truncated{.label = "if truncated",
-                  .cells = row(3).cells,
-                  .note = {{"loses an acknowledged entry"}}};
-    truncated.cells.at(probe.index) = {.look = "bad"};
-    story.draw("late", {explained(probe), row(3), truncated});
-
-    const Message first = deliver(3, 1), second = deliver(3, 1);
-    EXPECT_EQ(second.index, 8);
-    EXPECT_EQ(toString(of(3)), "StateReplicate match=9 next=10");
-    story.draw("acknowledge",
-               {leader(3), explained(first), explained(second).with({{"ignored"}})});
+    const std::vector<Message> responses = takeAll(3, 1);
+    const Message first = deliver(responses.at(1)), more = deliver(1, 3);
+    const Message late = deliver(responses.at(0));
+    EXPECT_EQ(toString(of(3)), "StateReplicate match=10 next=13 inflight=2");
+    story.draw("acknowledge", {leader(3), explained(first), explained(more),
+                               explained(late).with({{"ignored"}})});
+    settle();
   }
 
   void healThePartition() {
@@ -144,14 +155,8 @@ struct Replication : testing::Test, Cluster<> {
     values(kCap, "for node 2", 1);
     values(kCap, "for node 3");
     roundTrip(1, 3);
-    const Message beat = deliver(1, 2);
-    EXPECT_EQ((*this)[2].raftLog().committed(), 3);
-    Row follower = row(2);
-    follower.below = {{.from = 4, .to = 8, .text = "must not be committed"}};
-    story.draw(
-        "heartbeat",
-        {leader(2), messageRow(beat).with({fact("commit", beat.commit)}), follower});
-    deliver(2, 1);
+    roundTrip(1, 2);
+    story.startFrom({leader(2), row(2)});
   }
 
   // Delivers a probe that node 2 rejects, and draws what the two searches skip.
@@ -190,53 +195,32 @@ struct Replication : testing::Test, Cluster<> {
              {.from = 3, .to = 3, .text = "same term", .look = "good", .rows = {2, 3}}}});
   }
 
-  void proposeThree() {
-    story.startFrom({leader(3), row(3)});
-    for (int i = 0; i < 3; ++i) propose(1);
-    write(1);
-  }
-
   void loseAMessage() {
-    proposeThree();
+    electAndPropose(4);
+    story.startFrom({leader(3)});
     story.draw("gap", {leader(3), lost(take(1, 3)), explained(deliver(1, 3)),
                        explained(deliver(1, 3)), row(3)});
     const Message first = deliver(3, 1), probe = take(1, 3), second = deliver(3, 1);
-    EXPECT_EQ(toString(of(3)), "StateProbe match=9 next=10 paused");
+    EXPECT_EQ(toString(of(3)), "StateProbe match=8 next=9 paused");
     EXPECT_THROW(take(1, 3), std::logic_error) << "the leader must resend only once";
     story.draw("resend", {leader(3), explained(first), explained(probe),
                           explained(second).with({{"stale"}})});
     deliver(probe);
-    settle();
+    settle({2});
     step({.type = MsgUnreachable, .to = 1, .from = 3});
     EXPECT_EQ(toString(of(3)), "StateProbe match=12 next=13");
     local(1, MsgBeat);
-    settle();
+    settle({2});
     EXPECT_EQ(toString(of(3)), "StateReplicate match=12 next=13");
   }
 
-  // Branches from the state after the repair, with a smaller window.
-  void fillTheWindow() {
-    elect(2);
-    propose(1);
-    write(1);
-    settle();
-    proposeThree();
-    const Message first = take(1, 3), second = take(1, 3);
-    step(first);
-    step(second);
-    const std::string full = "StateReplicate match=9 next=12 paused inflight=2[full]";
-    EXPECT_EQ(toString(of(3)), full);
-    Row sender = leader(3);
-    sender.below = {
-        {.from = of(3).match() + 1, .to = of(3).next() - 1, .text = "window"}};
-    story.draw("full", {sender, explained(first), explained(second), row(3)},
-               {.legend = {{.text = "not yet on disk", .look = "waiting"}}});
-
-    write(3);
-    settle({3});  // loses both acknowledgements
+  void loseTheAcknowledgements() {
+    electAndPropose(4);
+    story.startFrom({leader(3)});
+    for (const Message& m : takeAll(1, 3)) deliver(m);
+    takeAll(3, 1);
     local(1, MsgBeat);
     const Message alive = roundTrip(1, 3);
-    EXPECT_EQ(toString(of(3)), full);
     const Message empty = deliver(1, 3), response = deliver(3, 1);
     EXPECT_TRUE(empty.entries.empty());
     EXPECT_EQ(toString(of(3)), "StateReplicate match=11 next=13 inflight=1");
@@ -247,18 +231,130 @@ struct Replication : testing::Test, Cluster<> {
 };
 
 TEST_F(Replication, Story) {
-  elect(256);
-  copyOneEntry();
+  probe();
+  copyTheWrites();
   healThePartition();
   repair();
   loseAMessage();
-  fillTheWindow();
+  loseTheAcknowledgements();
 
-  // Step 6's example of a delayed rejection, which the run does not contain.
+  // Step 9's example of a delayed rejection, which the run does not contain.
   raft::tracker::Progress progress(6, raft::tracker::Inflights(2), false);
   progress.maybeUpdate(5);
   EXPECT_TRUE(progress.maybeDecrTo(5, 2));
   EXPECT_EQ(progress.next(), 6);
+}
+
+std::string described(const Message& m) {
+  const std::string head =
+      text("to node ", m.to, ": after ", entryId(m.index, m.logTerm));
+  if (m.entries.empty()) return head + ", no entries";
+  if (m.entries.size() == 1) return text(head, ", entry ", m.index + 1);
+  return text(head, ", entries ", m.index + 1, "-", m.entries.back().index);
+}
+
+struct Example : Replication {
+  void lose(NodeId follower) { say(described(take(1, follower)), ": lost"); }
+
+  // Delivers the messages between the leader and one follower until none is left.
+  // Returns the number of rejections.
+  int exchange(NodeId follower, bool prints = true) {
+    int rejections = 0;
+    for (int round = 0; round < 2000; ++round) {
+      const std::vector<Message> requests = takeAll(1, follower);
+      if (requests.empty()) return rejections;
+      for (const Message& m : requests) {
+        deliver(m);
+        const bool rejected = deliver(follower, 1).reject;
+        rejections += rejected;
+        if (prints && m.type == MsgApp)
+          say(described(m), rejected ? ": rejected" : ": accepted");
+      }
+    }
+    ADD_FAILURE() << "The exchange has not ended after 2000 round trips.";
+    return rejections;
+  }
+
+  void heartbeat() { local(1, MsgBeat); }
+
+  void printLogs() {
+    for (const NodeId id : {1, 2, 3}) {
+      std::string terms;
+      for (const auto term : raft::test::terms((*this)[id])) terms += text(" ", term);
+      say("node ", id, ": terms", terms, ", commit ", (*this)[id].raftLog().committed());
+    }
+  }
+};
+
+TEST_F(Example, Burst) {
+  electAndPropose(4);
+  for (const Message& m : takeAll(1, 3)) say(described(m));
+  electAndPropose(100);
+  std::size_t sent = 0;
+  for (const Message& m : takeAll(1, 3)) sent += m.entries.size();
+  say("with 100 writes: ", sent, " entries sent");
+  EXPECT_LE(sent, 100) << "The leader must not resend entries that are still in flight.";
+}
+
+TEST_F(Example, NoResponse) {
+  electAndPropose(100);
+  const std::size_t waiting = takeAll(1, 3).size();
+  say("messages waiting for node 3: ", waiting);
+  const std::vector<Message> probes = takeAll(1, 2);
+  for (const Message& m : probes) deliver(m);
+  int rejected = 0;
+  for (const Message& m : takeAll(2, 1)) rejected += m.reject;
+  say("messages waiting for node 2: ", probes.size(), ", of which it rejects ", rejected);
+  EXPECT_TRUE(probes.size() == 1 && waiting <= 3)
+      << "The leader must send one probe, or at most one window of messages.";
+}
+
+TEST_F(Example, Heartbeat) {
+  electAndPropose(4);
+  settle({2});
+  story.startFrom({});
+  heartbeat();
+  const Message beat = deliver(1, 2);
+  say("to node 2: heartbeat with commit index ", beat.commit);
+  for (const NodeId id : {1, 2}) {
+    const auto& log = (*this)[id].raftLog();
+    say("node ", id, " has committed up to ",
+        entryId(log.committed(), *log.term(log.committed())));
+  }
+  const Index committed = (*this)[2].raftLog().committed();
+  EXPECT_EQ(committed, 3) << "A heartbeat must not commit entries that the leader lacks.";
+  if (committed == 3) return;
+  Row follower = row(2);
+  follower.below = {
+      {.from = 4, .to = committed, .text = "wrongly committed", .look = "bad"}};
+  story.draw("heartbeat",
+             {leader(2), messageRow(beat).with({fact("commit", beat.commit)}), follower});
+}
+
+TEST_F(Example, Search) {
+  electAndPropose(4);
+  settle({2});
+  heartbeat();
+  exchange(2);
+  elect(1000, 1);  // one entry per message keeps a slow search cheap
+  heartbeat();
+  const int rejections = exchange(2, false);
+  say("with 1000 conflicting entries: ", rejections, " rejections");
+  EXPECT_LE(rejections, 2) << "The search must need at most one rejection per term.";
+}
+
+TEST_F(Example, Whole) {
+  electAndPropose(4);
+  lose(2);  // node 2 is partitioned
+  lose(3);
+  exchange(3);
+  heartbeat();  // the partition has healed
+  exchange(2);
+  printLogs();
+  for (const NodeId follower : {2, 3}) {
+    EXPECT_EQ(raft::test::terms((*this)[follower]), raft::test::terms((*this)[1]))
+        << "Each follower must end with the leader's log.";
+  }
 }
 
 }  // namespace

@@ -102,14 +102,20 @@ struct WhatIsCommitted : testing::Test, Cluster<> {
     EXPECT_EQ(matches(), "8 8 8");
   }
 
-  // The leader sends entry 9 while its own disk is still writing.
-  void waitForTheDisk() {
-    story.startFrom({leader(), node(2), node(3)});
+  // The leader sends entry 9 while its own disk is still writing. Returns node 2's
+  // acknowledgement.
+  Message proposeWithSlowDisk() {
     propose(1);
     network = std::exchange((*this)[1].msgs(), {});
     deliver(1, 2);
     const Message response = take(2, 1);
     step(response);
+    return response;
+  }
+
+  void waitForTheDisk() {
+    story.startFrom({leader(), node(2), node(3)});
+    const Message response = proposeWithSlowDisk();
     EXPECT_EQ(values(kBump, "node 2, in step 3"), "8 > 8 && 8 < 10 - 1");
     EXPECT_TRUE((*this)[1].msgs().empty());
     EXPECT_EQ(matches(), "8 9 8");
@@ -135,17 +141,6 @@ struct WhatIsCommitted : testing::Test, Cluster<> {
     story.draw("late", {leader(), explained(late), explained(deliver(1, 3)), node(3)});
     EXPECT_EQ(committed(3), 9);
   }
-
-  // Branches from step 1: node 1 fails while only the old entry is on a majority.
-  void loseTheOldEntry() {
-    elect();
-    roundTrip(1, 2);
-    for (int attempt = 0; attempt < 2; ++attempt) {
-      local(3, MsgHup);
-      settle({1});
-    }
-    EXPECT_EQ(*(*this)[2].raftLog().term(7), 3);
-  }
 };
 
 TEST_F(WhatIsCommitted, Story) {
@@ -153,7 +148,115 @@ TEST_F(WhatIsCommitted, Story) {
   commitTheOldEntry();
   waitForTheDisk();
   notifyTheFollowers();
-  loseTheOldEntry();
+}
+
+struct Example : WhatIsCommitted {
+  std::string entry(NodeId id, Index index) {
+    const auto term = (*this)[id].raftLog().term(index);
+    return term ? entryId(index, *term) : text("entry ", index);
+  }
+
+  // Prints and returns whether a node has committed its entry at `index`.
+  bool hasCommitted(NodeId id, Index index) {
+    const bool result = committed(id) >= index;
+    say("node ", id, result ? " has" : " has not", " committed ", entry(id, index));
+    return result;
+  }
+
+  void report(std::string event) {
+    event.resize(26, ' ');
+    say(event, "match ", matches(), "   commit ", committed(1));
+  }
+
+  void catchUp() {
+    local(1, MsgBeat);
+    settle();
+  }
+
+  // A node that has missed a term needs a second election.
+  void electWithout(NodeId absent, NodeId candidate) {
+    for (int i = 0; i < 2 && roleOf((*this)[candidate]) != "leader"; ++i) {
+      local(candidate, MsgHup);
+      settle({absent});
+    }
+    say("without node ", absent, ", node ", candidate, " becomes ",
+        roleOf((*this)[candidate]), " in term ", (*this)[candidate].term());
+  }
+};
+
+TEST_F(Example, OldEntry) {
+  elect();
+  roundTrip(1, 2);
+  const bool early = hasCommitted(1, 7);
+  EXPECT_FALSE(early) << "Counting replicas must not commit an entry of an earlier term.";
+  electWithout(1, 3);
+  EXPECT_TRUE(hasCommitted(3, 7));
+  if (!early) return;
+  Row failed = node(1);
+  failed.state = "down";
+  failed.cells.at(6).look = "bad";
+  story.draw("overwritten", {failed, node(2), node(3)});
+}
+
+TEST_F(Example, PowerCut) {
+  elect();
+  catchUp();
+  proposeWithSlowDisk();
+  const bool early = hasCommitted(1, 9);
+  EXPECT_FALSE(early) << "The leader's copy must not count before it is on disk.";
+  if (early) {
+    drawLanes(
+        "race",
+        {{.label = "node 1's commit index",
+          .bars = {{.from = 0, .to = 4, .text = text(committed(2))},
+                   {.from = 4, .to = 8, .text = text(committed(1)), .look = "bad"}}},
+         {.label = "node 2's disk",
+          .bars = {{.from = 1, .to = 4, .text = text("writes ", entry(2, 9))}}},
+         {.label = "node 1's disk",
+          .bars = {{.from = 0.5,
+                    .to = 8,
+                    .text = text("still writes ", entry(1, 9)),
+                    .look = "waiting"}}}},
+        {.guides = {{.at = 8, .text = "power cut"}},
+         .arrows = {{.from = 4, .to = 4, .text = "acknowledgement", .rows = {2, 1}}}});
+  }
+  const auto disk = nodes.at(1).storage;
+  nodes.erase(1);
+  network.clear();
+  nodes.try_emplace(1, raft::Config{.id = 1}, disk);
+  say("node 1 restarts, and its log ends at ", (*this)[1].raftLog().lastIndex());
+  electWithout(2, 3);
+  EXPECT_TRUE(hasCommitted(3, 9));
+}
+
+TEST_F(Example, LateFollower) {
+  elect();
+  catchUp();
+  proposeWithSlowDisk();
+  write(1);
+  settle();
+  report("all messages delivered");
+  EXPECT_TRUE(hasCommitted(3, 9))
+      << "A follower that missed the broadcast must be notified.";
+}
+
+TEST_F(Example, Whole) {
+  elect();
+  roundTrip(1, 2);
+  report("node 2 stores " + entry(2, 7));
+  roundTrip(1, 2);
+  report("node 2 stores " + entry(2, 8));
+  catchUp();
+  report("node 3 catches up");
+  proposeWithSlowDisk();
+  report("node 2 stores " + entry(2, 9));
+  write(1);
+  report("node 1 stores " + entry(1, 9));
+  settle({1});
+  EXPECT_FALSE(hasCommitted(2, 9));
+  electWithout(1, 2);
+  EXPECT_TRUE(hasCommitted(2, 9) && hasCommitted(3, 9) && entry(3, 9) == "9/t4")
+      << "A committed entry must outlive its leader.";
 }
 
 }  // namespace

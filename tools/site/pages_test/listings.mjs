@@ -94,6 +94,7 @@ export async function checkListings({ check, axe, browser, root }) {
 
   await step("an edit survives a deliberate bug, a reload and an undone reset", async () => {
     await it.replace(COMMIT, `/* mine */ ${COMMIT}`);
+    await page.locator("summary", { hasText: "Take the term check out" }).press("Enter");
     await it.press("Try it");
     const expected = /LogCabin.*✗ Figure8\.AnOld.*earlier term.*TEST_F\(Figure8/s;
     assert.match(await it.result(), expected);
