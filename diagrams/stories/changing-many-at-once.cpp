@@ -47,7 +47,6 @@ struct ChangingManyAtOnce : testing::Test, Members {
   void enter() {
     proposeTheChange();
     EXPECT_EQ(pending(1), 12);
-    logs.draw("accept", {leader(1, kFirst)});
     sets.startFrom(tracker());
     copy(1, 3, 12);
     EXPECT_EQ(committed(1), 12);
@@ -67,15 +66,11 @@ struct ChangingManyAtOnce : testing::Test, Members {
   }
 
   void leave() {
-    const Row proposed = leader(1, kFirst).under("Entry 12 is applied: propose");
     EXPECT_EQ(values(kLeave, "first call"), "applied() = 12, pendingConfIndex = 12");
     copy(1, 2, 14);
     write(1);
     EXPECT_EQ(values(kLeave, "second call"), "applied() = 14, pendingConfIndex = 15");
     EXPECT_EQ((*this)[1].raftLog().lastIndex(), 15);
-    logs.draw(
-        "once",
-        {proposed, leader(1, kFirst).under("The writes are applied: propose nothing")});
 
     std::vector<Row> rows;
     for (const NodeId id : {4, 2}) {
@@ -92,6 +87,16 @@ struct ChangingManyAtOnce : testing::Test, Members {
     EXPECT_EQ(toString(config(1)), "voters=(1 2 4)");
     EXPECT_FALSE(nodes.at(1).raw.hasProgress(3));
     sets.draw("leave", tracker());
+
+    settleAmong({1, 4});
+    EXPECT_EQ(voters(2), "(1 2 4)&&(1 2 3)");
+    EXPECT_EQ(voters(3), "(1 2 3)");
+    logs.startFrom({});
+    logs.draw("behind",
+              {node(1).under("New configuration"), node(4),
+               node(2).under("Joint configuration"), node(3).under("Old configuration")});
+    local(3, MsgHup);
+    for (const NodeId id : {1, 2}) EXPECT_TRUE(roundTrip(3, id).reject);
   }
 
   // A branch: node 1 announces that 14 is committed, and crashes before it applies 12.
@@ -114,29 +119,6 @@ struct ChangingManyAtOnce : testing::Test, Members {
     EXPECT_EQ(toString(config(2)), "voters=(1 2 4)");
   }
 
-  // A branch: only node 4 learns that entry 12 is committed.
-  void splitTheNetwork() {
-    proposeTheChange();
-    for (const NodeId id : {2, 3}) copy(1, id, 12);
-    write(1);
-    settle({2, 3});
-    for (const NodeId id : {3, 4}) local(id, MsgHup);
-    EXPECT_FALSE(roundTrip(4, 1).reject);
-    roundTrip(3, 2);
-    EXPECT_EQ(node(3).state, "leader");
-    EXPECT_EQ(node(4).state, "candidate");
-    for (const NodeId id : {3, 4}) EXPECT_EQ((*this)[id].term(), 2);
-    const auto voter = [this](NodeId id) {
-      return node(id).with(
-          {fact("", node(id).state), fact("voted for", (*this)[id].vote())});
-    };
-    logs.startFrom({});
-    logs.draw("split", {voter(1).under("The side with the joint configuration"), voter(4),
-                        voter(2).under("The side with the old configuration"), voter(3)});
-    settle();
-    EXPECT_EQ(toString(config(3)), "voters=(1 2 4)");
-  }
-
   // A branch: the change demotes node 3.
   void demote() {
     proposeTheChange(ConfChangeAddLearnerNode);
@@ -151,8 +133,119 @@ TEST_F(ChangingManyAtOnce, Story) {
   enter();
   leave();
   crashTheLeader();
-  splitTheNetwork();
   demote();
+}
+
+struct Example : ChangingManyAtOnce {
+  // Makes node 1 print each change that it applies. If a change would abort the process,
+  // the nodes skip it, and the run fails.
+  void watchChanges() {
+    for (auto& [id, member] : nodes) {
+      member.apply = [this, id = id](const Ready& rd) {
+        for (const auto& entry : rd.committedEntries) applyOrReport(id, entry);
+      };
+    }
+  }
+
+  void applyOrReport(NodeId id, const raftpb::Entry& entry) {
+    const auto decoded = raft::confchange::changeIn(entry);
+    if (!decoded) return;
+    const raft::confchange::Changer changer{(*this)[id].tracker(), lastIndex(id),
+                                            raft::tracker::Inflights(1, 0)};
+    const auto result = (*this)[id].changed(changer, *decoded);
+    if (result) nodes.at(id).raw.applyConfChange(*decoded);
+    if (id != 1) return;
+    say("apply ", entry.index, ": ",
+        result ? toString(config(1)) : "would abort: " + result.error().message());
+    EXPECT_TRUE(result) << "every committed change must be valid";
+  }
+
+  void sayLog() {
+    std::string line = "log:";
+    for (Index i = kFirst; i <= lastIndex(1); ++i)
+      line += text(i == kFirst ? " " : ", ", i, " ", content(1, i));
+    say(line);
+  }
+};
+
+TEST_F(Example, Partition) {
+  proposeTheChange();
+  for (const NodeId id : {2, 3}) copy(1, id, 12);
+  write(1);
+  say("node 1 commits entry ", committed(1), "; the network splits: 1 4 | 2 3");
+  settleAmong({1, 4});
+  campaign(4, {1, 4});
+  local(3, MsgHup);
+  roundTrip(3, 2);
+  ASSERT_TRUE(leads(3)) << "two of the three old voters must be able to elect a leader";
+  say("node 3, voters ", voters(3), ": wins term ", (*this)[3].term());
+  const auto ballot = [this](NodeId id, const std::string& label, const auto& set) {
+    Row row = setRow(label, set);
+    for (const NodeId voter : set)
+      row.cells.at(voter - 1).text = (*this)[voter].vote() == id ? "yes" : "–";
+    const auto yes = std::ranges::count(row.cells, "yes", &Cell::text);
+    row.isEvent = true;
+    return row.with({fact("votes", text(yes, "/", set.size()))});
+  };
+  const auto& own = config(4).voters;
+  std::vector rows = {
+      ballot(3, "old voters", config(3).voters.incoming).under("Votes for node 3"),
+      ballot(4, "new voters", own.incoming).under("Votes for node 4")};
+  if (own.isJoint()) rows.push_back(ballot(4, "old voters", own.outgoing));
+  if (leads(4)) rows.back().below = {{.at = 4, .text = "a second leader", .look = "bad"}};
+  sets.draw("split", rows);
+  ASSERT_FALSE(leads(4)) << "a term must not have two leaders";
+  settle();
+  EXPECT_EQ(voters(3), "(1 2 4)") << "the new leader must finish the change";
+}
+
+TEST_F(Example, BusyLeader) {
+  proposeTheChange();
+  watchChanges();
+  copy(1, 3, 12);
+  write(1);
+  sayLog();
+  const Row first = leader(1, kFirst).under("Entry 12 is applied");
+  copy(1, 2, 14);
+  write(1);
+  say("apply the writes, up to ", (*this)[1].raftLog().applied());
+  sayLog();
+  Row second = leader(1, kFirst).under("The writes are applied");
+  if (lastIndex(1) > 15) second.cells.back().look = "bad";
+  logs.draw("once", {first, second});
+  EXPECT_EQ(lastIndex(1), 15) << "the leader must append one leave-joint entry";
+  settle();
+}
+
+TEST_F(Example, SecondChange) {
+  start({4});
+  watchChanges();
+  submit(
+      1,
+      {raft::confchange::entryOf(raftpb::ConfChangeV2{
+          .transition = raftpb::ConfChangeTransition::ConfChangeTransitionJointExplicit,
+          .changes = {{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}}})});
+  settle();
+  say("propose v3 r4; pendingConfIndex ", pending(1), ", applied ",
+      (*this)[1].raftLog().applied());
+  submit(1, {change({{ConfChangeAddNode, 3}, {ConfChangeRemoveNode, 4}})});
+  sayLog();
+  settle();
+  EXPECT_EQ(content(1, 13), "empty") << "a second change must wait for the first to end";
+}
+
+TEST_F(Example, Whole) {
+  start({4});  // the voters 1 to 3, and the learner 4
+  watchChanges();
+  submit(1, {change({{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}})});
+  submit(1, {{.data = "x"}});
+  submit(1, {{.data = "y"}});
+  settleAmong({1, 2});  // the third room, with nodes 3 and 4, has no power
+  sayLog();
+  for (const NodeId id : {1, 2}) {
+    say("node ", id, ", voters ", voters(id), ": committed up to ", committed(id));
+    EXPECT_EQ(committed(id), 15) << "two rooms must be enough to finish the change";
+  }
 }
 
 }  // namespace
