@@ -1,5 +1,10 @@
 // The story of the chapter "Snapshots and log compaction". The expectations are the
 // claims of its text.
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <csignal>
+
 #include "raw_node.hpp"
 
 namespace story {
@@ -89,17 +94,25 @@ struct Snapshots : testing::Test, Cluster<Node> {
     return result.with({fact("commit", *result.commit)});
   }
 
+  std::string stateOf(NodeId id) {
+    return text(node(id).storage->snapshot()->data.view());
+  }
+
+  void apply(NodeId id, const Ready& rd) {
+    for (const auto& e : rd.committedEntries) {
+      if (e.index <= node(id).storage->snapshot()->metadata.index) continue;
+      states[e.index] = *node(id).storage->createSnapshot(
+          e.index, raftpb::ConfState{.voters = {1, 2, 3}},
+          text(stateOf(id), e.data.view()));
+    }
+  }
+
   void commitWithoutNode3() {
     nodes.clear();
     network.clear();
     for (const NodeId id : {1, 2, 3}) add({.id = id}, {1, 2, 3});
-    node(1).apply = [this](const Ready& rd) {
-      for (const auto& e : rd.committedEntries) {
-        const std::string data = text(states[e.index - 1].data.view(), e.data.view());
-        states[e.index] = *node(1).storage->createSnapshot(
-            e.index, raftpb::ConfState{.voters = {1, 2, 3}}, data);
-      }
-    };
+    for (const NodeId id : {1, 3})
+      node(id).apply = [this, id](const Ready& rd) { apply(id, rd); };
     local(1, MsgHup);
     settle();
     while (log(1).lastIndex() < 11) propose(1, "");
@@ -178,6 +191,28 @@ struct Snapshots : testing::Test, Cluster<Node> {
     EXPECT_EQ(log(3).applied(), 13);
   }
 
+  // Cuts the power between the two writes of node 3's Ready, in either order.
+  void interruptTheWrite() {
+    step(branch());
+    node(3).storage->setHardState(*node(3).raw.ready().hardState);
+    Row wrong = disk().under("Hard state first: the node cannot start");
+    wrong.cells.push_back({.text = "missing",
+                           .look = "bad",
+                           .span = *wrong.commit - node(3).storage->lastIndex()});
+    EXPECT_DEATH(node(3).restart(), "the commit index that was saved lies in the log");
+
+    step(branch());
+    EXPECT_FALSE(node(3).storage->applySnapshot(*node(3).raw.ready().snapshot));
+    Row right = disk().under("Snapshot first: nothing is missing");
+    EXPECT_EQ(right.commit, 11);
+    right.commit.reset();
+    wrong.isEvent = right.isEvent = true;
+    story.draw("power-cut", {wrong, right});
+    node(3).storage->setHardState({.term = 1, .vote = 1, .commit = 13});
+    node(3).restart();
+    EXPECT_EQ(log(3).applied(), 13);
+  }
+
   void report() {
     branch();
     node(1).raw.reportSnapshot(3, raft::SnapshotStatus::SnapshotFinish);
@@ -222,7 +257,142 @@ TEST_F(Snapshots, Story) {
   compareThreeSnapshots();
   changeTheTermDuringTheWrite();
   deliverAnOlderSnapshot();
+  interruptTheWrite();
   report();
+}
+
+struct Example : Snapshots {
+  using enum raft::SnapshotStatus;
+
+  std::vector<Message> transfers;  // the snapshots that the transport is carrying
+  bool hasAborted = false;
+
+  void SetUp() override { commitWithoutNode3(); }
+
+  // Tries a message in a child process, because an attempt may fail a RAFT_CHECK.
+  bool aborts(const Message& m) {
+    const pid_t child = fork();
+    if (child == 0) {
+      close(STDERR_FILENO);
+      std::signal(SIGABRT, _exit);
+      std::ignore = node(m.to).raft.step(m);
+      _exit(0);
+    }
+    int status = 0;
+    EXPECT_EQ(waitpid(child, &status, 0), child);
+    return status != 0;
+  }
+
+  void receive(const Message& m) {
+    if (m.to != 3 || !aborts(m)) return void(deliver(m));
+    hasAborted = true;
+    say("  node 3 aborts");
+    ADD_FAILURE() << "A message from the leader must not stop a follower.";
+  }
+
+  // Delivers all messages except snapshots, which stay in `transfers`.
+  void exchange() {
+    write(1);
+    for (base::LoopLimit limit(raft::test::kMessagesEnd); !network.empty() && !hasAborted;
+         ++limit) {
+      const Message m = take(network.front().from, network.front().to);
+      if (m.type == MsgSnap) {
+        say("  node 1 sends a snapshot up to ", m.snapshot->metadata.index);
+        transfers.push_back(m);
+      } else {
+        receive(m);
+      }
+    }
+  }
+
+  void heartbeat() {
+    local(1, MsgBeat);
+    for (const Message& m : network) {
+      if (m.to == 3 && m.type == MsgHeartbeat)
+        say("heartbeat to node 3, with commit index ", m.commit);
+    }
+    exchange();
+  }
+
+  void put(const std::string& data) {
+    propose(1, data);
+    say("a client writes ", data, " as entry ", log(1).lastIndex());
+    exchange();
+  }
+
+  void arrive(const Message& m) {
+    say("the snapshot up to ", m.snapshot->metadata.index, " reaches node 3");
+    receive(m);
+    exchange();
+  }
+
+  void reportSnapshot(raft::SnapshotStatus status) {
+    say("the transport reports ", status == SnapshotFinish ? "success" : "failure");
+    node(1).raw.reportSnapshot(3, status);
+    say("  Progress: ", toString(progress()));
+  }
+
+  void sayState(NodeId id) {
+    say("node ", id, ": commit index ", log(id).committed(), ", state ", stateOf(id));
+  }
+};
+
+TEST_F(Example, SlowTransfer) {
+  for (int beat = 0; beat < 3; ++beat) heartbeat();
+  say("snapshots in flight: ", transfers.size());
+  EXPECT_EQ(transfers.size(), 1) << "One snapshot at a time is enough.";
+}
+
+TEST_F(Example, Duplicate) {
+  heal();
+  const Message snapshot = take(1, 3);
+  arrive(snapshot);
+  put("green");
+  put("black");
+  EXPECT_FALSE(node(3).storage->compact(14));
+  say("node 3 compacts its log up to ", log(3).firstIndex() - 1);
+  sayState(3);
+  EXPECT_FALSE(log(3).matchTerm({.term = 1, .index = 13}));
+  Row ahead = tail(row(3), {.text = "compacted", .look = "absent"});
+  ahead.note = {fact("commit", log(3).committed())};
+  Story(kFirstShown, 15)
+      .draw("ahead", {snapshotRow("late MsgSnap", *snapshot.snapshot), ahead});
+  arrive(snapshot);
+  if (!hasAborted) sayState(3);
+  EXPECT_EQ(log(3).committed(), 15) << "A late snapshot must change nothing.";
+}
+
+TEST_F(Example, CrashAfterDelivery) {
+  heal();
+  step(take(1, 3));
+  reportSnapshot(SnapshotFinish);
+  node(3).restart();
+  say("node 3 restarts; its log ends at ", log(3).lastIndex());
+  if (progress().match() > log(3).lastIndex()) {
+    Row behind = disk();
+    behind.cells.push_back({.text = "never written",
+                            .look = "bad",
+                            .span = progress().match() - log(3).lastIndex()});
+    story.draw("unwritten", {leader(), behind});
+  }
+  heartbeat();
+  ASSERT_EQ(transfers.size(), 1) << "Node 3 needs the snapshot again.";
+  arrive(transfers.at(0));
+  sayState(3);
+}
+
+TEST_F(Example, Whole) {
+  heartbeat();  // starts the first transfer, which stalls
+  put("green");
+  reportSnapshot(SnapshotFailure);
+  heartbeat();  // starts the second transfer
+  put("black");
+  arrive(transfers.at(1));
+  reportSnapshot(SnapshotFinish);  // later than the acknowledgement
+  arrive(transfers.at(0));         // the first snapshot, after all
+  sayState(1);
+  sayState(3);
+  EXPECT_EQ(stateOf(3), "redbluegreenblack") << "Node 3 must reach the leader's state.";
 }
 
 }  // namespace

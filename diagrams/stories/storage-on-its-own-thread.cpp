@@ -2,7 +2,12 @@
 // of its text.
 #include <deque>
 
+#include "csp/select.hpp"
+#include "node/locked_storage.hpp"
+#include "node/start.hpp"
+#include "node/storage_threads.hpp"
 #include "raw_node.hpp"
+#include "threads.hpp"
 
 namespace story {
 namespace {
@@ -67,6 +72,19 @@ Row writeRow(int number, const Message& m) {
   return row.with({fact("responses:", responses)});
 }
 
+raft::Config asyncConfig(NodeId id) {
+  return {.id = id, .asyncStorageWrites = true};
+}
+
+std::shared_ptr<raft::MemoryStorage> diskUpTo10(const std::vector<NodeId>& voters) {
+  const auto storage = raft::test::disk(voters);
+  auto snapshot = *storage->snapshot();
+  snapshot.metadata.index = 10;
+  snapshot.metadata.term = 1;
+  EXPECT_FALSE(storage->applySnapshot(snapshot));
+  return storage;
+}
+
 struct AsyncWrites : testing::Test {
   Story story{11, 13};
   Cluster<AsyncNode> cluster;
@@ -79,14 +97,7 @@ struct AsyncWrites : testing::Test {
     cluster.nodes.clear();
     cluster.network.clear();
     for (const NodeId id : voters) {
-      const auto storage = raft::test::disk(voters);
-      auto snapshot = *storage->snapshot();
-      snapshot.metadata.index = 10;
-      snapshot.metadata.term = 1;
-      EXPECT_FALSE(storage->applySnapshot(snapshot));
-      raft::Config config{.id = id};
-      config.asyncStorageWrites = true;
-      cluster.nodes.try_emplace(id, config, storage);
+      cluster.nodes.try_emplace(id, asyncConfig(id), diskUpTo10(voters));
     }
     cluster.local(leader, MsgHup);
     cluster.settle();
@@ -154,9 +165,6 @@ struct AsyncWrites : testing::Test {
     cluster.write(1);
     const auto entries = node1().applies.at(0).entries;
     EXPECT_EQ(entries.size(), 1);
-    story.draw("apply", {memory(), disk(1), entriesRow("apply queue", entries)},
-               {.guides = {{.at = log().unstable().offset() - 0.5,
-                            .text = "applying stops here"}}});
     node1().respond(node1().applies);
     EXPECT_EQ(log().applied(), 12);
   }
@@ -187,22 +195,10 @@ struct AsyncWrites : testing::Test {
   }
 
   void ignoreStaleReports() {
-    const Message first = node1().reports.at(0);
-    const Row report{.label = "report of write 1",
-                     .from = first.index,
-                     .cells = {{.term = first.logTerm}},
-                     .note = {fact("stamped with term", first.term)}};
     auto state = rows();
     state.front().note = {fact("current term", cluster[1].term())};
-    state.insert(state.begin(), report);
-    state.back().below = {{.at = first.index, .text = "overwritten by write 2"}};
     story.startFrom({});
-    story.draw("stale", state,
-               {.arrows = {{.from = first.index,
-                            .to = first.index,
-                            .text = "same entry",
-                            .rows = {1, 2}}},
-                .legend = {kUnstable}});
+    story.draw("stale", state, {.legend = {kUnstable}});
 
     EXPECT_EQ(*node1().storage->term(12), 2);
     EXPECT_EQ(deliverReport(0), "12/t1 in term 1");
@@ -228,6 +224,281 @@ TEST_F(AsyncWrites, Story) {
   reportAndApply();
   replaceAndRestore();
   ignoreStaleReports();
+}
+
+// The opening picture is schematic, so this test checks only the order of its events.
+TEST(SynchronousWrites, HoldBackTheSecondEntry) {
+  Cluster<Node> cluster;
+  for (const NodeId id : {1, 2, 3}) {
+    cluster.nodes.try_emplace(id, raft::Config{.id = id}, diskUpTo10({1, 2, 3}));
+  }
+  cluster.local(1, MsgHup);
+  cluster.settle();
+  Node& leader = cluster.nodes.at(1);
+  cluster.propose(1, "blue");
+  const Ready first = leader.raw.ready();
+  cluster.propose(1, "green");
+  leader.save(first);
+  leader.raw.advance(first);
+  const auto writes = [](const Ready& rd, double from, double duration) {
+    return Mark{.from = from,
+                .to = from + duration,
+                .text = text("write ", rd.messages.at(0).entries.back().index)};
+  };
+  const Ready second = leader.process();
+  EXPECT_EQ(second.entries.at(0).index, 13);
+  const Lane slow{.label = "leader's disk",
+                  .bars = {writes(first, 0, 6), writes(second, 6, 6)}};
+  std::vector<Lane> lanes = {
+      slow,
+      {.label = "followers' disks",
+       .bars = {writes(first, 0.5, 2.2),
+                {.from = 2.7, .to = 6.5, .text = "idle", .look = "bad"},
+                writes(second, 6.5, 2.2)}},
+      slow,
+      {.label = "followers' disks",
+       .bars = {writes(first, 0.5, 2.2), writes(second, 2.7, 2.2)}}};
+  lanes[0].title = "One Ready at a time";
+  lanes[2].title = "Asynchronous writes";
+  drawLanes("waiting", lanes);
+}
+
+// Node 1 with its real event loop and storage threads. Each write waits for a permit.
+struct ThreadedNode {
+  explicit ThreadedNode(const std::shared_ptr<node::LockedStorage>& disk)
+      : loop(node::restartNode({.id = 1, .storage = disk, .asyncStorageWrites = true})),
+        threads(*loop, {.write =
+                            [this, disk](const Message& m) {
+                              if (permits.recv()) disk->saveWork(m);
+                            },
+                        .apply = [](const raftpb::Entries&) {},
+                        .send = [this](const Message& m) { outbox.send(m); }}) {}
+
+  // Cuts the power: queued writes and their responses are lost.
+  ~ThreadedNode() {
+    loop->stop();
+    permits.close();
+  }
+
+  // Runs the Ready loop until all threads are idle, and returns the messages sent.
+  std::vector<Message> run() {
+    std::vector<Message> sent;
+    for (bool isIdle = false; !isIdle;) {
+      settle();
+      csp::select(csp::recv(loop->ready(),
+                            [&](const raft::ReadyPtr& rd) { threads.carryOut(*rd); }),
+                  csp::recv(outbox, [&](const Message& m) { sent.push_back(m); }),
+                  csp::otherwise([&] { isIdle = true; }));
+    }
+    return sent;
+  }
+
+  // Lets one write finish. Returns false if none is waiting.
+  bool permit() {
+    settle();
+    if (permits.waitingReceivers() == 0) return false;
+    permits.send({});
+    return true;
+  }
+
+  csp::Channel<csp::Unit> permits = csp::Channel<csp::Unit>::make();
+  csp::Channel<Message> outbox = csp::Channel<Message>::make(1000);
+  std::unique_ptr<node::Node> loop;
+  node::StorageThreads threads;
+};
+
+struct Example : AsyncWrites {
+  const std::shared_ptr<node::LockedStorage> ownDisk =
+      std::make_shared<node::LockedStorage>(std::move(*diskUpTo10({1, 2, 3})));
+  std::optional<ThreadedNode> threaded;
+  std::function<bool(const Message&)> isLost = [](const Message&) { return false; };
+
+  raft::Status status() { return threaded->loop->status(); }
+  raft::Storage& diskOf(NodeId id) { return *cluster.nodes.at(id).storage; }
+
+  // Starts or restarts node 1 with real threads, and makes it a candidate.
+  void campaign() {
+    for (const NodeId id : {2, 3})
+      cluster.nodes.try_emplace(id, asyncConfig(id), diskUpTo10({1, 2, 3}));
+    threaded.emplace(ownDisk);
+    EXPECT_FALSE(threaded->loop->campaign(csp::background()));
+    exchange();
+  }
+
+  // Carries messages between the threaded node and its followers until none is left.
+  void exchange() {
+    for (auto sent = threaded->run(); !sent.empty(); sent = threaded->run()) {
+      for (const Message& m : sent) {
+        if (isLost(m)) continue;
+        if (m.type == MsgVote)
+          say("  asks node ", m.to, " for a vote in term ", m.term,
+              "; term on disk: ", ownDisk->initialState().hardState.term);
+        cluster.deliver(m);
+      }
+      for (const Message& m : std::exchange(cluster.network, {})) {
+        EXPECT_FALSE(threaded->loop->step(csp::background(), m));
+      }
+    }
+  }
+
+  void finishAllWrites() {
+    while (threaded->permit()) exchange();
+  }
+
+  void propose(const std::string& data) {
+    ASSERT_EQ(status().softState.lead, 1) << "Node 1 must win the election.";
+    EXPECT_FALSE(threaded->loop->propose(csp::background(), data));
+    exchange();
+  }
+
+  void proposeIfLeader(const std::string& data) {
+    if (status().softState.lead != 1) return say("  remains a candidate");
+    say("  leads term ", status().hardState.term, ", and appends ", data);
+    propose(data);
+  }
+
+  std::string entry12(NodeId id) {
+    if (diskOf(id).lastIndex() < 12) return "no entry 12";
+    const auto entry = diskOf(id).entries(12, 13, raft::kNoLimit)->at(0);
+    return text(entryId(entry.index, entry.term), " ", entry.data.view());
+  }
+
+  void sayRow(std::string event) {
+    event.resize(24, ' ');
+    say(event, std::min(diskOf(2).lastIndex(), diskOf(3).lastIndex()), "         ",
+        status().hardState.commit, "      ", ownDisk->lastIndex(), "        ",
+        status().applied);
+  }
+};
+
+TEST_F(Example, LostAck) {
+  start({1, 2, 3}, 1);
+  cluster.propose(1, "blue");
+  cluster.write(1);
+  cluster.deliver(1, 2);
+  say("node 2 acknowledges ", cluster.take(2, 1).index, "; the message is lost");
+  for (int retry = 0; retry < 3 && log().committed() < 12; ++retry) {
+    cluster.local(1, MsgBeat);
+    cluster.roundTrip(1, 2);
+    EXPECT_EQ(cluster.deliver(1, 2).type, MsgApp);
+    const Message last = cluster.network.back();
+    say("node 1 sends another MsgApp; node 2 ",
+        last.from == 2 ? text("acknowledges ", last.index) : "sends nothing");
+    cluster.settle({3});
+  }
+  say("the disks end at ", diskOf(1).lastIndex(), " and ", diskOf(2).lastIndex(),
+      "; commit index ", log().committed());
+  EXPECT_EQ(log().committed(), 12) << "A retry must replace a lost acknowledgement.";
+}
+
+TEST_F(Example, PowerCut) {
+  start({1, 2, 3}, 1);
+  node1().isSlow = true;
+  for (const char* data : {"blue", "green"}) {
+    cluster.propose(1, data);
+    cluster.write(1);
+  }
+  cluster.settle();
+  node1().finishWrite();
+  cluster.write(1);
+  say("node 1 has committed up to ", log().committed());
+  while (!node1().applies.empty()) {
+    for (const auto& e : node1().applies.front().entries)
+      say("apply thread: applies ", e.index, " (", e.data.view(), ")");
+    node1().respond(node1().applies);
+  }
+  const Index written = diskOf(1).lastIndex();
+  say("power cut: log on disk up to ", written, ", state machine at ", log().applied());
+  EXPECT_LE(log().applied(), written) << "Only written entries may be applied.";
+  if (log().applied() <= written) return;
+  Row applied{.label = "node 1: state machine", .from = 11};
+  for (Index i = applied.from; i <= log().applied(); ++i) {
+    applied.cells.push_back(
+        {.text = text(*log().term(i)), .look = i > written ? "bad" : ""});
+  }
+  story.draw("ahead", {memory(), disk(1), applied}, {.legend = {kUnstable}});
+}
+
+TEST_F(Example, TwoCampaigns) {
+  say("node 1 campaigns while its disk hangs");
+  isLost = [](const Message& m) { return m.to == 3 && m.type == MsgApp; };
+  campaign();
+  proposeIfLeader("blue");
+  const raft::Term savedTerm = ownDisk->initialState().hardState.term;
+  say("node 1 restarts in term ", savedTerm, ", and campaigns");
+  isLost = [](const Message& m) { return m.to == 2; };
+  campaign();
+  finishAllWrites();
+  proposeIfLeader("green");
+  say("node 2 has ", entry12(2), "; node 3 has ", entry12(3));
+  EXPECT_EQ(entry12(2), "no entry 12") << "A node must not lead one term twice.";
+  if (diskOf(2).lastIndex() < 12) return;
+  const std::string term = text("term ", status().hardState.term);
+  drawLanes(
+      "twice",
+      {{.label = "node 1",
+        .bars = {{.from = 1, .to = 5, .text = text("leads term ", *diskOf(2).term(12))},
+                 {.from = 7, .to = 12, .text = "leads " + term}}},
+       {.label = "node 1's disk",
+        .bars = {{.from = 0, .to = 6.5, .text = text("term ", savedTerm)},
+                 {.from = 6.5, .to = 12, .text = term}}},
+       {.label = "node 2",
+        .bars = {{.from = 3, .to = 12, .text = entry12(2), .look = "bad"}}},
+       {.label = "node 3",
+        .bars = {{.from = 8, .to = 12, .text = entry12(3), .look = "bad"}}}},
+      {.guides = {{.at = 5, .text = "node 1 crashes"}}});
+}
+
+TEST_F(Example, LateReport) {
+  replaceAndRestore();
+  const auto read = [&](Index i) { return entryId(i, *log().term(i)); };
+  const auto sayLog = [&] {
+    say("log [", read(12), " ", read(13), "], unstable from ", log().unstable().offset());
+  };
+  const std::string original = read(12), onDisk = entryId(12, *diskOf(1).term(12));
+  const Message& report = node1().reports.at(0);
+  say("disk [", onDisk, "]");
+  sayLog();
+  say("report: ", entryId(report.index, report.logTerm), " is written");
+  deliverReport(0);
+  sayLog();
+  EXPECT_EQ(read(12), original) << "A report must not change what the log contains.";
+  drawLanes("race",
+            {{.label = "entry 12 in the log",
+              .bars = {{.from = 0, .to = 3, .text = original},
+                       {.from = 3, .to = 6, .text = onDisk},
+                       {.from = 6, .to = 9, .text = original},
+                       {.from = 9,
+                        .to = 12,
+                        .text = read(12),
+                        .look = read(12) == original ? "good" : "bad"}}},
+             {.label = "first report",
+              .bars = {{.from = 1, .to = 9, .text = text(original, " is written")}}},
+             {.label = "entry 12 on disk",
+              .bars = {{.from = 1, .to = 4, .text = original},
+                       {.from = 4, .to = 12, .text = onDisk}}}},
+            {.arrows = {{.from = 9, .to = 9, .text = "arrives", .rows = {2, 1}}}});
+}
+
+TEST_F(Example, Whole) {
+  say("node 1 campaigns");
+  campaign();
+  finishAllWrites();
+  say("                        followers  commit  own disk  applied");
+  sayRow("elected");
+  for (const char* data : {"blue", "green"}) {
+    propose(data);
+    sayRow(text("proposed ", data));
+  }
+  for (Index written = ownDisk->lastIndex(); threaded->permit();) {
+    exchange();
+    const bool hasEntry =
+        std::exchange(written, ownDisk->lastIndex()) < ownDisk->lastIndex();
+    sayRow(hasEntry
+               ? text("wrote entry ", written)
+               : text("wrote commit index ", ownDisk->initialState().hardState.commit));
+  }
+  EXPECT_EQ(status().applied, 13) << "Node 1 must apply both entries in the end.";
 }
 
 }  // namespace
