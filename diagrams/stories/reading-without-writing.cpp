@@ -34,8 +34,6 @@ const Line kOwnTerm{.name = "own-term",
                         "{*raftLog_.term(raftLog_.committed())}, term_ = {term_}",
                     .before = true};
 
-constexpr Index kFirstShown = 9;
-
 // Returns a heartbeat or its response, drawn at the read number that it carries.
 Row numbered(const Message& m) {
   Row row = messageRow(m);
@@ -45,8 +43,7 @@ Row numbered(const Message& m) {
 }
 
 struct Reads : testing::Test, Cluster<Node> {
-  Story numbers{1, 6, "read"};
-  Story logs{kFirstShown, 14};
+  Story numbers{1, 4, "read"};
   std::map<NodeId, std::vector<raft::ReadState>> states;
 
   const raft::RaftLog& log(NodeId id) { return (*this)[id].raftLog(); }
@@ -64,13 +61,6 @@ struct Reads : testing::Test, Cluster<Node> {
       out += text(out.empty() ? "" : " ", state.requestCtx.view(), "@", state.index);
     }
     return out;
-  }
-
-  Row tail(NodeId id) {
-    Row result = row(id);
-    result.cells.erase(result.cells.begin(), result.cells.begin() + kFirstShown - 1);
-    result.from = kFirstShown;
-    return result;
   }
 
   // Returns node 1's queue, and the highest number that it has received from each node.
@@ -128,14 +118,10 @@ struct Reads : testing::Test, Cluster<Node> {
 
   void readOnTheLeader() {
     for (const char* context : {"a", "b", "c"}) read(1, context);
-    const Message first = take(1, 2), second = take(1, 2), third = take(1, 2);
+    take(1, 2);
+    const Message second = take(1, 2);
     network.clear();
-    Row beats = numbered(first).under("Sent to each follower");
-    beats.label = "heartbeats";
-    for (const Message& m : {second, third}) beats.cells.push_back(numbered(m).cells[0]);
-    std::vector<Row> rows = leader();
-    rows.push_back(beats);
-    numbers.draw("queue", rows);
+    numbers.startFrom(leader());
     EXPECT_EQ(answers(1), "");
 
     deliver(second);
@@ -148,58 +134,6 @@ struct Reads : testing::Test, Cluster<Node> {
     values(kDequeue, "later, read c");
     EXPECT_EQ(answers(1), "c@11");
     settle();
-  }
-
-  Row reader() {
-    Row result = tail(3);
-    const Index index = states[3].at(0).index;
-    result.above = {pointer("read index", index)};
-    result.below = {pointer("applied", log(3).applied())};
-    result.note = {{log(3).applied() < index ? "must wait" : "may read"}};
-    return result;
-  }
-
-  // Returns node 3's heartbeat response, which the network delays.
-  Message readOnAFollower() {
-    writeBlue();
-    settle({3});
-    read(3, "d");
-    deliver(3, 1);
-    deliver(1, 3);
-    const Message delayed = take(3, 1);
-    settle();
-    EXPECT_EQ(log(3).applied(), 11);
-    const Row before = reader().under("The read index arrives");
-    local(1, MsgBeat);
-    settle();
-    EXPECT_EQ(log(3).applied(), 12);
-    logs.draw("wait", {before, reader().under("The entry arrives")});
-    EXPECT_EQ(answers(3), "d@12");
-    return delayed;
-  }
-
-  void readOnAReplacedLeader(const Message& delayed) {
-    logs.startFrom({tail(1), tail(2)});
-    local(2, MsgHup);
-    settle({1});
-    propose(2, "green");
-    write(2);
-    settle({1});
-    read(1, "e");
-    settle({1});
-    EXPECT_EQ(log(2).committed(), 14);
-    Row old = tail(1), successor = tail(2);
-    old.above = {pointer("recorded index", queue().waiting.at(0).index)};
-    successor.below = {{.at = log(2).committed(), .text = "e must see this write"}};
-    logs.draw("replaced", {old.with({{"partitioned"}}), successor});
-
-    numbers.startFrom(leader());
-    drawResponse("delayed", deliver(delayed));
-    EXPECT_EQ(queue().acks, (std::map<NodeId, std::uint64_t>{{1, 5}, {2, 4}, {3, 4}}));
-    local(2, MsgBeat);
-    settle();
-    EXPECT_EQ(roleOf((*this)[1]), "follower");
-    EXPECT_EQ(answers(1), "");
   }
 
   // Branches from the commit of entry 12.
@@ -221,8 +155,245 @@ struct Reads : testing::Test, Cluster<Node> {
 TEST_F(Reads, Story) {
   writeRed();
   readOnTheLeader();
-  readOnAReplacedLeader(readOnAFollower());
   readOnANewLeader();
+}
+
+// An application whose store holds one value.
+struct Store {
+  Index applied = 0;
+  std::string color;
+  std::vector<raft::ReadState> waiting;
+  std::function<void(const raft::ReadState&)> reply;
+
+  void apply(const raftpb::Entry& entry) {
+    applied = entry.index;
+    if (!entry.data.empty()) color = entry.data.view();
+  }
+
+  void applyThenReply(const Ready& rd) {
+    for (const auto& entry : rd.committedEntries) apply(entry);
+    for (const auto& read : rd.readStates) reply(read);
+  }
+
+  void replyWhenApplied(const Ready& rd) {
+    for (const auto& entry : rd.committedEntries) apply(entry);
+    for (const auto& read : rd.readStates) waiting.push_back(read);
+    const auto isDue = [&](const auto& read) { return read.index <= applied; };
+    for (const auto& read : waiting) {
+      if (isDue(read)) reply(read);
+    }
+    std::erase_if(waiting, isDue);
+  }
+};  // Store
+
+struct Example : Reads {
+  Story logs{11, 13};
+  std::map<NodeId, Store> stores;
+  void (Store::*serve)(const Ready&) = &Store::replyWhenApplied;
+  std::set<NodeId> unreachable;
+  std::string latest = "red";  // the last write that has completed
+  std::map<std::string, std::string> replies;
+  int diskWrites = 0;
+  bool isQuiet = false;
+
+  void SetUp() override {
+    writeRed();
+    for (const NodeId id : {1, 2, 3}) {
+      for (const auto& entry : log(id).allEntries()) stores[id].apply(entry);
+      stores[id].reply = [this, id](const auto& read) { reply(id, read); };
+      nodes.at(id).apply = [this, id](const Ready& rd) { process(id, rd); };
+    }
+  }
+
+  void process(NodeId id, const Ready& rd) {
+    if (rd.hardState || !rd.entries.empty()) ++diskWrites;
+    for (const auto& read : rd.readStates) {
+      states[id].push_back(read);
+      if (!isQuiet) say("  node ", id, " gets read index ", read.index);
+    }
+    (stores[id].*serve)(rd);
+  }
+
+  void reply(NodeId id, const raft::ReadState& read) {
+    const Store& store = stores[id];
+    replies[text(read.requestCtx.view())] = store.color;
+    if (isQuiet) return;
+    say("  node ", id, " has applied ", store.applied, ", and replies ", store.color,
+        store.color == latest ? "" : ": STALE");
+  }
+
+  void ask(NodeId id, const std::string& context) {
+    say("read ", context, " arrives at node ", id, " (", roleOf((*this)[id]),
+        ", commit index ", log(id).committed(), ")");
+    read(id, context);
+  }
+
+  void get(NodeId id, const std::string& context) {
+    ask(id, context);
+    settle(unreachable);
+  }
+
+  void completeWrite(NodeId id) {
+    latest = stores[id].color;
+    say("node ", id, " commits ", latest, " as entry ", log(id).committed(),
+        "; the write completes");
+  }
+
+  void replaceLeaderAndWriteBlue() {
+    unreachable = {1};
+    local(2, MsgHup);
+    settle(unreachable);
+    say("node 1 is partitioned; node 2 wins term ", (*this)[2].term());
+    propose(2, "blue");
+    write(2);
+    settle(unreachable);
+    completeWrite(2);
+  }
+
+  // Reads on node 1, and returns node 3's heartbeat response instead of delivering it.
+  Message getWithDelayedResponse(const std::string& context) {
+    ask(1, context);
+    if (network.empty()) local(1, MsgBeat);  // the first attempt sends no heartbeats
+    deliver(1, 3);
+    const Message delayed = take(3, 1);
+    say("  node 2 responds; node 3's response is delayed");
+    settle();
+    return delayed;
+  }
+
+  void deliverLate(const Message& response) {
+    step(response);
+    say("  node 3's late response arrives: acks_[3] = ", queue().acks[3]);
+    write(1);
+  }
+
+  void expectNoReply(const std::string& context) {
+    if (!replies.contains(context)) say("  no reply to read ", context);
+    EXPECT_FALSE(replies.contains(context)) << "A replaced leader must answer no read.";
+  }
+
+  void healPartition() {
+    unreachable.clear();
+    local(2, MsgBeat);
+    deliver(2, 1);
+    say("the partition ends; node 1 becomes a ", roleOf((*this)[1]));
+  }
+
+  void getOnAllNodes(int count) {
+    isQuiet = true;
+    diskWrites = 0;
+    int fresh = 0;
+    for (int i = 0; i < count; ++i) {
+      read(1 + i % 3, text(i));
+      settle();
+      fresh += replies[text(i)] == latest;
+    }
+    say(count, " more reads: ", fresh, " ", latest, ", ", diskWrites, " disk writes");
+    EXPECT_EQ(fresh, count) << "Every read must return the completed write.";
+  }
+
+  // Returns a node's log from index 11 on, with each entry's value.
+  Row colors(NodeId id) {
+    Row result = row(id);
+    for (const auto& entry : log(id).allEntries()) {
+      result.cells[entry.index - 1].text =
+          entry.data.empty() ? "no-op" : entry.data.view();
+    }
+    result.cells.erase(result.cells.begin(), result.cells.begin() + 10);
+    result.from = 11;
+    return result;
+  }
+
+  void writeBlueWithoutNode3() {
+    writeBlue();
+    settle({3});
+    completeWrite(1);
+  }
+
+  void drawLateResponse() {
+    const bool isStale = replies.contains("b");
+    drawLanes(
+        "late",
+        {{.label = "node 1",
+          .bars = {{.from = 0, .to = 3, .text = "read a"},
+                   {.from = 8,
+                    .to = 12,
+                    .text = isStale ? "read b: red" : "read b waits",
+                    .look = isStale ? "bad" : "waiting"}}},
+         {.label = "node 3",
+          .bars = {{.from = 0, .to = 3.5, .text = "follows node 1"},
+                   {.from = 3.5, .to = 12, .text = "follows node 2"}},
+          .below = {{.at = 6.5, .text = "blue is committed"}}}},
+        {.arrows = {{.from = 0.3, .to = 1, .rows = {1, 2}},
+                    {.from = 1.5,
+                     .to = 10,
+                     .text = isStale ? "response" : text("number ", queue().acks[3]),
+                     .rows = {2, 1}}}});
+  }
+};
+
+TEST_F(Example, Partition) {
+  replaceLeaderAndWriteBlue();
+  get(1, "a");
+  expectNoReply("a");
+  if (states[1].empty()) return;
+  Row old = colors(1);
+  old.above = {{.at = states[1][0].index, .text = "read index", .look = "bad"}};
+  logs.draw("replaced", {old, colors(2), colors(3)},
+            {.legend = {{.text = "term 1", .term = 1}, {.text = "term 2", .term = 2}}});
+}
+
+TEST_F(Example, NewLeader) {
+  writeBlue();
+  completeWrite(1);
+  network.clear();
+  local(2, MsgHup);
+  roundTrip(2, 3);
+  say("node 1 crashes; node 2 wins term ", (*this)[2].term());
+  unreachable = {1};
+  get(2, "a");
+  EXPECT_EQ(replies["a"], "blue") << "A read must include the old leader's writes.";
+}
+
+TEST_F(Example, LateResponse) {
+  const Message late = getWithDelayedResponse("a");
+  replaceLeaderAndWriteBlue();
+  get(1, "b");
+  if (!queue().waiting.empty()) numbers.draw("queue", leader());
+  deliverLate(late);
+  expectNoReply("b");
+  drawLateResponse();
+}
+
+TEST_F(Example, HastyFollower) {
+  serve = &Store::applyThenReply;
+  writeBlueWithoutNode3();
+  ask(3, "a");
+  Row behind = colors(3);
+  behind.below = {{.at = stores[3].applied, .text = "applied, and read", .look = "bad"}};
+  settle();
+  EXPECT_EQ(replies["a"], "red") << "The read index must arrive before its entry.";
+  behind.above = {pointer("read index", states[3].at(0).index)};
+  logs.draw("wait", {colors(1), behind});
+}
+
+TEST_F(Example, Follower) {
+  writeBlueWithoutNode3();
+  get(3, "a");
+  EXPECT_EQ(replies["a"], "blue") << "A follower must return the completed write.";
+}
+
+TEST_F(Example, Whole) {
+  const Message late = getWithDelayedResponse("a");
+  replaceLeaderAndWriteBlue();
+  get(1, "b");
+  deliverLate(late);
+  healPartition();
+  expectNoReply("b");
+  get(1, "c");  // the retry
+  getOnAllNodes(300);
+  EXPECT_EQ(replies["c"], "blue") << "The retry must return the completed write.";
+  EXPECT_EQ(diskWrites, 0) << "A read must write nothing.";
 }
 
 }  // namespace
