@@ -46,7 +46,7 @@ struct PreVote : testing::Test, LeasedCluster {
     deliver(3, 1);
     const Message request = deliver(3, 2);
     EXPECT_EQ(request.term, 2);
-    EXPECT_EQ(values(kLeft, "node 2, now"), "left = 10 - 1 = 9");
+    EXPECT_EQ(values(kLeft, "node 2, in step 4"), "left = 10 - 1 = 9");
     EXPECT_TRUE(network.empty()) << "neither node may respond";
     story.draw("lease", {node(3), explained(request).with({{"ignored"}}), voter(2)});
     tick(1);
@@ -62,21 +62,20 @@ struct PreVote : testing::Test, LeasedCluster {
     tick(2, 10);
     tick(3, 10);
     const Message request = deliver(3, 2), grant = take(2, 3);
-    EXPECT_EQ(values(kLeft, "node 2, in step 3"), "left = 10 - 10 = 0");
+    EXPECT_EQ(values(kLeft, "node 2, after the crash"), "left = 10 - 10 = 0");
     EXPECT_EQ(standing(2), "follower in term 1");
     EXPECT_EQ((*this)[2].vote(), 1);
     EXPECT_EQ(grant.term, 2);
     story.draw("grant", {node(3), explained(request), voter(2), explained(grant)});
 
     deliver(grant);
-    const Message real = deliver(3, 2);
+    deliver(3, 2);
     EXPECT_EQ(standing(3), "candidate in term 2");
-    story.draw("election", {node(3), explained(real), voter(2)});
     deliver(2, 3);
     EXPECT_EQ(standing(3), "leader in term 2");
   }
 
-  // Step 6 continues from step 4, with a partition between the two survivors.
+  // Step 8 continues from step 3, with a partition between the two survivors.
   void requestAPastTerm() {
     tick(3, 10);
     nodes.at(2).restart(configOf(2, false));
@@ -94,29 +93,6 @@ struct PreVote : testing::Test, LeasedCluster {
     settle({1});
     EXPECT_EQ(standing(3), "leader in term 6");
   }
-
-  // Step 5 branches from the start.
-  void rejoinWithoutPreVote() {
-    elect(false);
-    for (int i = 0; i < 2; ++i) local(3, MsgHup);
-    settle({3});
-    local(3, MsgHup);
-    settle();
-    EXPECT_EQ(standing(1), "leader in term 1");
-    pass(1);
-    EXPECT_EQ(standing(1), "follower in term 4");
-  }
-
-  // Step 7 branches from the start, with the numbers of the picture prevote_quorum_flags.
-  void isolateTheLeader() {
-    elect();
-    pass(10, {3});  // ends with the check at the picture's tick 0
-    pass(3, {3});
-    pass(16, {1, 3});
-    EXPECT_EQ(standing(1), "leader in term 1");
-    tick(1);
-    EXPECT_EQ(standing(1), "follower in term 1");
-  }
 };
 
 TEST_F(PreVote, Story) {
@@ -125,8 +101,155 @@ TEST_F(PreVote, Story) {
   heal();
   crashTheLeader();
   requestAPastTerm();
-  rejoinWithoutPreVote();
-  isolateTheLeader();
+}
+
+struct Example : PreVote {
+  int now = 0;
+  bool saysRoles = true, saysRequests = true;
+  std::set<std::pair<NodeId, NodeId>> broken;  // the links that lose every message
+  // Node 1 ticks last, so that a request can arrive just before a heartbeat.
+  std::vector<NodeId> running = {2, 3, 1};
+
+  // Node 1 is elected without PreVote, so that every attempt starts from the same state.
+  Example() {
+    elect(false);
+    for (const NodeId id : running) (*this)[id].config_.preVote = true;
+  }
+
+  void sayNow(const auto&... parts) { say("tick ", now, ": ", parts...); }
+  void cut(NodeId a, NodeId b) { broken.insert({{a, b}, {b, a}}); }
+  void isolate(NodeId id) {
+    for (const NodeId other : {1, 2, 3}) cut(id, other);
+  }
+  void reconnect() { broken.clear(); }
+
+  // Runs an action of a node and then its write, and prints each change of role or term.
+  void observe(NodeId id, const auto& action) {
+    std::string last = standing(id);
+    const auto sayChange = [&] {
+      if (saysRoles && standing(id) != last)
+        sayNow("node ", id, " becomes ", standing(id));
+      last = standing(id);
+    };
+    action();
+    sayChange();
+    write(id);
+    sayChange();
+  }
+
+  void deliverNext() {
+    const Message m = take(network.front().from, network.front().to);
+    if (broken.contains({m.from, m.to})) return;
+    const auto inFlight = network.size();
+    observe(m.to, [&] { step(m); });
+    if (m.type != MsgPreVote || !saysRequests) return;
+    std::string verb = " ignores";
+    if (network.size() > inFlight) verb = network.back().reject ? " rejects" : " grants";
+    sayNow("node ", m.to, verb, " node ", m.from, "'s pre-vote request");
+  }
+
+  void runUntil(int end) {
+    while (now < end) {
+      ++now;
+      for (const NodeId id : running) {
+        observe(id, [&] { (*this)[id].tick(); });
+        for (base::LoopLimit limit(raft::test::kMessagesEnd); !network.empty(); ++limit)
+          deliverNext();
+      }
+    }
+  }
+
+  NodeId leader() {
+    for (const NodeId id : running) {
+      if (roleOf((*this)[id]) == "leader") return id;
+    }
+    return raft::kNone;
+  }
+  std::string leadership() {
+    return leader() == raft::kNone ? "no leader"
+                                   : text("node ", leader(), " is ", standing(leader()));
+  }
+};
+
+TEST_F(Example, Crash) {
+  (*this)[2].setRandomizedElectionTimeout(19);
+  (*this)[3].setRandomizedElectionTimeout(10);
+  sayNow("node 1 crashes");
+  running = {2, 3};
+  isolate(1);
+  runUntil(19);
+  EXPECT_EQ(leader(), 3) << "The first node to time out must replace a dead leader.";
+  saysRoles = saysRequests = false;
+  runUntil(100);
+  if (leader() == raft::kNone)
+    sayNow("no leader, and node 3 has reached term ", (*this)[3].term());
+}
+
+TEST_F(Example, Rejoin) {
+  (*this)[3].setRandomizedElectionTimeout(12);
+  isolate(3);
+  runUntil(35);
+  reconnect();
+  sayNow("the partition heals");
+  runUntil(50);
+  EXPECT_EQ(standing(1), "leader in term 1") << "A healthy leader must stay leader.";
+}
+
+// The ticks are those of the picture prevote_quorum_flags.
+TEST_F(Example, OneWay) {
+  pass(10, {3});  // ends with a quorum check
+  saysRequests = false;
+  cut(1, 3);
+  runUntil(3);
+  sayNow("node 1 receives its last response");
+  broken.insert({2, 1});
+  runUntil(19);
+  EXPECT_EQ(leader(), 1) << "The check at tick 10 must count node 2's response.";
+  runUntil(99);
+  const NodeId id = leader();
+  ASSERT_NE(id, raft::kNone) << "Nodes 2 and 3 must elect a leader.";
+  propose(id);
+  runUntil(100);
+  const auto& log = (*this)[id].raftLog();
+  const bool isCommitted = log.committed() == log.lastIndex();
+  sayNow("node ", id, " leads; a write is ", isCommitted ? "committed" : "not committed");
+  EXPECT_TRUE(isCommitted) << "A leader without a quorum must make way for another.";
+}
+
+TEST_F(Example, Options) {
+  say("PreVote  CheckQuorum  node 1 afterwards");
+  for (const bool preVote : {false, true}) {
+    for (const bool checkQuorum : {false, true}) {
+      nodes.clear();
+      for (const NodeId id : running) {
+        add({.id = id, .checkQuorum = checkQuorum, .preVote = preVote}, {1, 2, 3});
+      }
+      local(1, MsgHup);
+      settle();
+      for (int i = 0; i < 2; ++i) local(3, MsgHup);
+      settle({3});
+      local(3, MsgHup);
+      settle();
+      pass(1);
+      say(preVote ? "on " : "off", "      ", checkQuorum ? "on " : "off", "          ",
+          standing(1));
+      EXPECT_EQ(leader() == 1, preVote && checkQuorum) << "Node 1 needs both options.";
+    }
+  }
+}
+
+TEST_F(Example, Whole) {
+  saysRequests = false;
+  cut(1, 3);  // as at Cloudflare
+  runUntil(100);
+  reconnect();
+  runUntil(200);
+  isolate(1);  // now an election is needed
+  runUntil(300);
+  reconnect();
+  runUntil(400);
+  sayNow(leadership());
+  EXPECT_EQ(standing(1), "follower in term 2") << "One election must be enough.";
 }
 
 }  // namespace

@@ -70,7 +70,7 @@ struct Elections : testing::Test, Cluster<> {
   }
 
   void timeOut() {
-    story.draw("start", {node(1), node(2), node(3)});
+    story.startFrom({node(1), node(2), node(3)});
     EXPECT_EQ(timeouts(), "12 12 17");
     const Index first = 8, elapsed = 11;
     tickAll(elapsed);
@@ -97,14 +97,12 @@ struct Elections : testing::Test, Cluster<> {
                {node(1), explained(first), node(2), explained(second), node(3)});
     deliver(first);
     EXPECT_EQ(values(kEnter, "node 3"), "term_ = 5, vote_ = 0, lead = 0");
-    values(kAvailable, "first request");
+    values(kAvailable, "opening scene, node 1 asks");
     deliver(second);
-    values(kAvailable, "second request");
+    values(kAvailable, "then node 2 asks");
     const Message granted = take(3, 1), rejected = network.back();
     EXPECT_FALSE(granted.reject);
     EXPECT_TRUE(rejected.reject);
-    story.draw("vote", {explained(first), node(3), explained(granted), explained(second),
-                        explained(rejected)});
     return granted;
   }
 
@@ -160,17 +158,8 @@ struct Elections : testing::Test, Cluster<> {
   void crashTheVoter() {
     start();
     tickAll(12);
-    story.startFrom({node(3), disk(3)});
-    step(take(1, 3));
-    EXPECT_TRUE((*this)[3].msgs().empty());
-    const Message response = (*this)[3].msgsAfterAppend().at(0);
-    std::vector<Row> rows = {node(3).under("When step returns"), disk(3),
-                             explained(response).with({{"waits"}})};
-    write(3);
-    rows.push_back(node(3).under("After the write"));
-    rows.push_back(disk(3));
-    rows.push_back(explained(deliver(3, 1)).with({{"sent"}}));
-    story.draw("save", rows);
+    roundTrip(1, 3);
+    story.startFrom({});
     EXPECT_EQ(roleOf((*this)[1]), "leader");
 
     nodes.at(3).restart(configOf(3));
@@ -187,6 +176,161 @@ TEST_F(Elections, Story) {
   decide(vote());
   lead();
   crashTheVoter();
+}
+
+struct Example : Elections {
+  int now = 0;
+  std::set<NodeId> down;
+  std::string lastRoles;
+
+  Example() { start(); }
+
+  bool leads(NodeId id) { return !down.contains(id) && roleOf((*this)[id]) == "leader"; }
+  int leaderCount() { return leads(1) + leads(2) + leads(3); }
+
+  // Prints a row of the table of roles and terms, if it differs from the last row.
+  void sayRoles() {
+    std::string roles;
+    for (const NodeId id : {1, 2, 3}) {
+      roles.resize(15 * (id - 1), ' ');
+      roles += down.contains(id) ? "down"
+                                 : text(roleOf((*this)[id]), " t", (*this)[id].term());
+    }
+    if (lastRoles.empty()) say("tick   node 1         node 2         node 3");
+    if (roles != lastRoles)
+      say(std::string(4 - text(now).size(), ' '), now, "   ", roles);
+    lastRoles = roles;
+  }
+
+  void runUntil(int end) {
+    sayRoles();
+    while (now < end) {
+      ++now;
+      for (auto& [id, machine] : nodes) {
+        if (down.contains(id)) continue;
+        machine.raft.tick();
+        write(id);
+      }
+      sayRoles();
+      settle(down);
+      sayRoles();
+    }
+  }
+
+  void crash(NodeId id) { down.insert(id); }
+  void restart(NodeId id) {
+    down.erase(id);
+    nodes.at(id).restart(configOf(id));
+  }
+
+  void sayLeaders() {
+    std::string leaders;
+    for (const NodeId id : {1, 2, 3}) {
+      if (!leads(id)) continue;
+      leaders += text(leaders.empty() ? "" : ", and ", "node ", id, " leads term ",
+                      (*this)[id].term());
+    }
+    say("result: ", leaders.empty() ? "no leader" : leaders);
+  }
+
+  void campaignTogether() {
+    network.clear();
+    for (const NodeId id : {1, 2}) local(id, MsgHup);
+    say("nodes 1 and 2 campaign in term ", (*this)[1].term());
+  }
+
+  // Delivers a candidate's request to node 3, and takes the response from the network.
+  Message askNode3(NodeId candidate) {
+    deliver(candidate, 3);
+    const Message response = take(3, candidate);
+    say("node 3 ", response.reject ? "rejects" : "votes for", " node ", candidate,
+        " in term ", response.term);
+    return response;
+  }
+};
+
+TEST_F(Example, Silence) {
+  runUntil(40);
+  sayLeaders();
+  EXPECT_EQ(leaderCount(), 1) << "Three connected nodes must elect a leader.";
+}
+
+TEST_F(Example, LateVote) {
+  campaignTogether();
+  const Message delayed = askNode3(1);
+  campaignTogether();
+  const Message timely = deliver(askNode3(2));
+  say("node 1 receives the delayed vote of term ", deliver(delayed).term);
+  sayLeaders();
+  EXPECT_EQ(leaderCount(), 1) << "A vote must count only in its own term.";
+  if (!leads(1)) return;
+
+  const auto lane = [&](NodeId id, double won, const std::string& look) {
+    return Lane{
+        .label = text("node ", id),
+        .bars = {{.from = 0, .to = 3.5, .text = text("candidate t", delayed.term)},
+                 {.from = 3.5, .to = won, .text = text("candidate t", timely.term)},
+                 {.from = won,
+                  .to = 12,
+                  .text = text(roleOf((*this)[id]), " t", (*this)[id].term()),
+                  .look = look}}};
+  };
+  drawLanes(
+      "late",
+      {lane(1, 8.5, "bad"),
+       {.label = "node 3",
+        .bars = {{.from = 1, .to = 5.5, .text = text("voted for ", delayed.to)},
+                 {.from = 5.5, .to = 12, .text = text("voted for ", timely.to)}}},
+       lane(2, 7, "")},
+      {.arrows = {
+           {.from = 1, .to = 8.5, .text = text("vote t", delayed.term), .rows = {2, 1}},
+           {.from = 5.5, .to = 7, .text = text("vote t", timely.term), .rows = {2, 3}}}});
+}
+
+TEST_F(Example, MissingEntry) {
+  nodes.erase(2);
+  add(configOf(2), {1, 2, 3}, {1, 1}, {.term = 4, .vote = 3, .commit = 2});
+  say("entry ", (*this)[3].raftLog().committed(),
+      " is committed, but node 2's log ends at entry ", (*this)[2].raftLog().lastIndex());
+  campaignTogether();
+  deliver(askNode3(2));
+  deliver(askNode3(1));
+  sayLeaders();
+  EXPECT_TRUE(leads(1)) << "Only a node that has every committed entry may lead.";
+  if (!leads(2)) return;
+
+  Row winner = row(2);
+  winner.cells.push_back({.look = "bad"});
+  story.draw("missing", {row(1), winner, row(3)});
+}
+
+TEST_F(Example, Crash) {
+  campaignTogether();
+  step(take(1, 3));
+  // This application sends `msgs` at once, and the other queue after the write.
+  for (const Message& m : std::exchange((*this)[3].msgs(), {})) network.push_back(m);
+  if (!(*this)[3].msgsAfterAppend().empty()) {
+    write(3);
+    say("node 3 waits for its disk");
+  }
+  say("node 3 votes for node 1 in term ", deliver(3, 1).term, ", and crashes");
+  restart(3);
+  say("node 3 restarts from its disk: term ", (*this)[3].term(), ", voted for ",
+      (*this)[3].vote());
+  deliver(askNode3(2));
+  sayLeaders();
+  EXPECT_EQ(leaderCount(), 1) << "A vote must be on the disk before it is sent.";
+}
+
+TEST_F(Example, Whole) {
+  runUntil(100);
+  crash(1);
+  runUntil(200);
+  restart(1);
+  runUntil(1000);
+  sayLeaders();
+  EXPECT_EQ(leaderCount(), 1) << "The survivors must replace a crashed leader.";
+  EXPECT_EQ((*this)[1].term(), 6) << "Heartbeats must prevent further elections.";
 }
 
 }  // namespace
