@@ -12,8 +12,12 @@ namespace {
 using raft::quorum::heldByMajority;
 using raft::quorum::JointConfig;
 using raft::quorum::MajorityConfig;
+using raft::quorum::VoteResult;
 
-// The match indexes of the opening scene, in which node 5 never responds.
+const MajorityConfig kFive = {1, 2, 3, 4, 5};
+const MajorityConfig kFour = {1, 2, 3, 4};
+
+// The match indexes of the opening picture, in which node 5 has not responded.
 std::optional<Index> acked(std::uint64_t id) {
   const std::map<std::uint64_t, Index> acks = {{1, 6}, {2, 4}, {3, 2}, {4, 6}};
   return acks.contains(id) ? std::optional(acks.at(id)) : std::nullopt;
@@ -44,24 +48,119 @@ Row half(const std::string& label, const MajorityConfig& voters) {
   return row.with({fact("committedIndex", result)});
 }
 
-TEST(Majorities, Story) {
-  const MajorityConfig five = {1, 2, 3, 4, 5};
-  const MajorityConfig four = {1, 2, 3, 4};
-  EXPECT_EQ(five.committedIndex(acked), 4);
-  EXPECT_EQ(four.committedIndex(acked), 4);
+// Returns the five logs, with the indexes of their entries.
+std::vector<Row> logs() {
+  std::vector<Row> rows;
+  for (const auto id : kFive) {
+    Row row{.label = text("node ", id), .state = id == 1 ? "leader" : ""};
+    for (Index i = 1; i <= acked(id).value_or(0); ++i)
+      row.cells.push_back({.text = text(i)});
+    if (row.cells.empty()) row.cells = {{.text = "nothing", .look = "absent", .span = 2}};
+    rows.push_back(row);
+  }
+  return rows;
+}
+
+// Returns a node's vote. All entries have the same term, so only the lengths matter.
+bool votesFor(Index voter, Index candidate) {
+  return acked(voter) <= acked(candidate);
+}
+
+// Commits what `voters` allow, and asks whether the five nodes can still lose that entry.
+Index commit(const auto& voters, const auto& match) {
+  const Index index = voters.committedIndex(match);
+  std::string indexes;
+  MajorityConfig lacking;
+  for (const auto id : kFive) {
+    indexes += match(id) ? text(" ", *match(id)) : " ?";
+    if (match(id).value_or(0) < index) lacking.insert(id);
+  }
+  say("match", indexes, ": commit index ", index);
+  const bool isLost = kFive.voteResult([&](Index id) { return lacking.contains(id); }) ==
+                      VoteResult::VoteWon;
+  if (!lacking.empty()) {
+    say("  ", toString(lacking), " lack entry ", index,
+        isLost ? ", and can elect a leader" : ", but are no majority");
+  }
+  EXPECT_FALSE(isLost) << "Every majority must have a copy of a committed entry.";
+  return index;
+}
+
+// Returns the match indexes at the time when only these nodes have responded.
+auto responsesOf(const MajorityConfig& nodes) {
+  return [nodes](Index id) { return nodes.contains(id) ? acked(id) : std::nullopt; };
+}
+
+void campaign(Index candidate, const MajorityConfig& running) {
+  const VoteResult result = kFive.voteResult([&](Index id) {
+    return running.contains(id) ? std::optional(votesFor(id, candidate)) : std::nullopt;
+  });
+  const Index last = acked(candidate).value_or(0);
+  say("node ", candidate, " campaigns with ", last, " entries: ", toString(result));
+  EXPECT_EQ(result == VoteResult::VoteWon, last >= kFive.committedIndex(acked))
+      << "Exactly the candidate with all committed entries must win.";
+}
+
+TEST(Example, FiveLogs) {
+  const Index index =
+      commit(kFive, [](Index id) { return std::optional(acked(id).value_or(0)); });
+  EXPECT_EQ(index, 4) << "Entry 4 is the last entry with three copies.";
+  std::vector<Row> rows = logs();
+  rows[0].commit = index;
+  for (Index i = *acked(2); i < index; ++i) {
+    rows[0].cells.at(i).look = rows[3].cells.at(i).look = "bad";
+  }
+  Story(1, 6).draw("partition",
+                   {rows[0].under("Cut off"), rows[3],
+                    rows[1].under("A majority, which elects node 2"), rows[2], rows[4]},
+                   {.legend = {{.text = "will be overwritten", .look = "bad"}}});
+}
+
+TEST(Example, FirstResponse) {
+  commit(kFive, responsesOf({1, 2}));
+}
+
+TEST(Example, FourVotes) {
+  std::map<Index, std::optional<bool>> votes;
+  VoteResult result{};
+  std::size_t missing = kFour.size();
+  for (const Index id : {2, 1, 4, 3}) {
+    votes[id] = votesFor(id, 2);
+    result = kFour.voteResult([&](Index voter) { return votes[voter]; });
+    say("node ", id, " votes ", *votes[id] ? "yes, " : "no,  ", --missing,
+        " missing: ", toString(result));
+  }
+  EXPECT_EQ(result, VoteResult::VoteLost) << "A tie must be a loss.";
+}
+
+TEST(Example, Shrink) {
+  const JointConfig joint{.incoming = {1, 4, 5}, .outgoing = kFive};
+  say("old voters ", toString(joint.outgoing), ", new voters ", toString(joint.incoming));
+  commit(joint, acked);
+}
+
+TEST(Example, Whole) {
+  const JointConfig voters{.incoming = {1, 2, 3, 4, 5}};
+  commit(voters, responsesOf({1, 2}));
+  commit(voters, responsesOf({1, 2, 3}));
+  commit(voters, responsesOf({1, 2, 3, 4}));
+  const MajorityConfig survivors = {2, 3, 5};
+  for (const int candidate : {5, 3, 2}) campaign(candidate, survivors);
+  EXPECT_EQ(voters.committedIndex(acked), 4) << "An empty half must change nothing.";
+}
+
+TEST(Majorities, Pictures) {
+  Story(1, 6).draw("five-logs", logs());
+  EXPECT_EQ(kFour.committedIndex(acked), 4);
   Story(0, 3, "position")
-      .draw("even", {sorted("descending", four, std::greater<>()),
-                     sorted("ascending", four, std::less<>())});
+      .draw("even", {sorted("descending", kFour, std::greater<>()),
+                     sorted("ascending", kFour, std::less<>())});
 
   std::vector<Index> withDuplicates = {6, 6, 6, 6, 4, 2, 0};
   EXPECT_EQ(heldByMajority(withDuplicates), 6);
 
-  const JointConfig joint{.incoming = {1, 3, 5}, .outgoing = five};
-  EXPECT_EQ(joint.committedIndex(acked), 2);
   Story(1, 5, "node")
-      .draw("halves",
-            {half("old voters", joint.outgoing), half("new voters", joint.incoming)});
-  EXPECT_EQ(JointConfig{.incoming = five}.committedIndex(acked), 4);
+      .draw("halves", {half("new voters", {1, 4, 5}), half("old voters", kFive)});
 }
 
 }  // namespace

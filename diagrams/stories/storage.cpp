@@ -44,111 +44,175 @@ Row storageRow(const std::string& label, const MemoryStorage& storage) {
   return row.with({fact("lastIndex", storage.lastIndex())});
 }
 
-struct Storage : testing::Test {
+std::string named(const raftpb::Entries& entries) {
+  std::string names;
+  for (const auto& e : entries)
+    names += text(names.empty() ? "" : " ", entryId(e.index, e.term));
+  return text("[", names, "]");
+}
+
+raftpb::Entries stored(const MemoryStorage& storage) {
+  const auto all =
+      storage.entries(storage.firstIndex(), storage.lastIndex() + 1, raft::kNoLimit);
+  return all ? *all : raftpb::Entries();
+}
+
+void show(const std::string& label, const MemoryStorage& storage) {
+  const Index dummy = storage.firstIndex() - 1;
+  const auto term = storage.term(dummy);
+  say(label, ": dummy ", term ? entryId(dummy, *term) : "unknown", ", entries ",
+      named(stored(storage)));
+}
+
+// Three storages. The fixture plays their Raft cores and their applications.
+struct Example : testing::Test {
+  static constexpr int kMaxMessages = 3;  // for each follower, so that every run ends
+
   Story story{0, 6};
   MemoryStorage leader, node2, node3;
+  int snapshotsSent = 0;
 
-  void start() {
-    EXPECT_EQ(leader.firstIndex(), 1);
-    EXPECT_EQ(leader.lastIndex(), 0);
-    EXPECT_EQ(*leader.term(0), 0);
-    story.draw("empty", {storageRow("leader", leader)}, {.legend = {kDummy}});
-  }
-
-  void appendAndRead() {
+  Example() {
     leader.append(entriesAt(1, {1, 1, 2, 2, 3, 3}));
-    node2.append(entriesAt(1, {1, 1, 1, 1, 1}));
+    node2.append(entriesAt(1, {1, 1, 2, 2}));
     node3.append(entriesAt(1, {1, 1}));
-    Row before = logRow("node 2, before", node2);
-    const auto batch = *leader.entries(3, 5, raft::kNoLimit);
-    before.above = {
-        {.from = batch.front().index, .to = node2.lastIndex(), .text = "removed"}};
-    story.startFrom({logRow("node 2, after", node2)});
-    node2.append(batch);
-    values(kRange, "entries 3 and 4 on node 2");
-    EXPECT_EQ(node2.lastIndex(), 4);
-    story.draw("append", {logRow("leader", leader), before, entriesRow("batch", batch),
-                          logRow("node 2, after", node2)});
-
-    MemoryStorage branch = node2;
-    EXPECT_TRUE(branch.createSnapshot(3, kMembers, {}));
-    EXPECT_FALSE(branch.compact(3));
-    branch.append(batch);
-    EXPECT_EQ(values(kRange, "if entry 3 were compacted"), "begin = 4, end = 5");
-
-    EXPECT_EQ(*leader.entries(5, 7, raft::kNoLimit), entriesAt(5, {3, 3}));
-    EXPECT_EQ(*leader.entries(5, 7, 0), entriesAt(5, {3}));
   }
 
-  void snapshotAndCompact() {
-    EXPECT_EQ(leader.createSnapshot(4, kMembers, {})->metadata.term, 2);
-    Row row = storageRow("leader", leader);
-    Row behind = logRow("node 3", node3);
-    const auto missing = *leader.entries(node3.lastIndex() + 1, 7, raft::kNoLimit);
-    EXPECT_EQ(missing.size(), 4);
-    behind.above = {{.from = missing.front().index,
-                     .to = missing.back().index,
-                     .text = "can still be sent"}};
-    story.draw("snapshot", {row, behind});
-
-    EXPECT_FALSE(leader.compact(4));
-    EXPECT_EQ(leader.firstIndex(), 5);
-    EXPECT_EQ(leader.lastIndex(), 6);
-    story.draw("compact", {storageRow("leader", leader)}, {.legend = {kDummy}});
+  static void snapshotAndCompact(MemoryStorage& storage, Index applied, Index keep) {
+    EXPECT_TRUE(storage.createSnapshot(applied, kMembers, {}));
+    EXPECT_FALSE(storage.compact(applied - keep));
   }
 
-  void compactTooEarly() const {
-    MemoryStorage branch = node2;
-    branch.append(entriesAt(5, {2}));
-    EXPECT_FALSE(branch.compact(5));
-    branch.append(entriesAt(5, {3}));
-    EXPECT_EQ(*branch.term(5), 2);
+  // Sends what follows `prev`, and returns the `prev` of the next message.
+  Index send(MemoryStorage& follower, Index prev) {
+    const auto term = leader.term(prev);
+    if (!term) {
+      const auto snapshot = *leader.snapshot();
+      say("  term(", prev, ") = Compacted: send the snapshot at ",
+          snapshot.metadata.index);
+      const base::Error error = follower.applySnapshot(snapshot);
+      EXPECT_FALSE(error) << "A follower must not need the same snapshot twice.";
+      ++snapshotsSent;
+      return snapshot.metadata.index;
+    }
+    const auto entries =
+        *leader.entries(prev + 1, leader.lastIndex() + 1, raft::kNoLimit);
+    const bool matches = *follower.term(prev) == *term;
+    say("  term(", prev, ") = ", *term, ": send ", named(entries),
+        matches ? ", accepted" : ", rejected");
+    if (!matches) return prev - 1;
+    follower.append(entries);
+    return follower.lastIndex();
   }
 
-  // Returns an arrow from the end of a follower's log to the leader's result for that
-  // index.
-  Mark lookUp(const MemoryStorage& follower, int row) const {
-    const Index last = follower.lastIndex();
-    const auto term = leader.term(last);
-    EXPECT_TRUE(term || term.error() == Errc::Compacted);
-    return {.from = last,
-            .to = last,
-            .text = text("term(", last, ") = ", term ? text(*term) : "Compacted"),
-            .rows = {row, 2}};
+  void catchUp(const std::string& label, MemoryStorage& follower) {
+    say(label, " has ", named(stored(follower)));
+    Index prev = follower.lastIndex();
+    for (int n = 0; n < kMaxMessages && prev < leader.lastIndex(); ++n)
+      prev = send(follower, prev);
+    if (prev < leader.lastIndex()) say("  ...");
   }
 
-  void serve() {
-    EXPECT_EQ(*leader.term(4), 2);
-    EXPECT_EQ(leader.term(2).error(), Errc::Compacted);
-    story.draw(
-        "serve",
-        {logRow("node 2", node2), logRow("leader", leader), logRow("node 3", node3)},
-        {.arrows = {lookUp(node2, 1), lookUp(node3, 3)}});
-  }
-
-  void installAndRestart() {
-    const raftpb::HardState saved{.term = 3, .vote = 1, .commit = 4};
-    node3.setHardState(saved);
-    const Row before = storageRow("node 3, before", node3);
-    story.startFrom({storageRow("node 3, after", node3)});
-    EXPECT_FALSE(node3.applySnapshot(*leader.snapshot()));
-    EXPECT_EQ(node3.firstIndex(), 5);
-    EXPECT_EQ(node3.lastIndex(), 4);
-    EXPECT_EQ(*node3.term(4), 2);
-    story.draw("install", {before, storageRow("node 3, after", node3)});
-    EXPECT_EQ(node3.applySnapshot(*leader.snapshot()), Errc::SnapOutOfDate);
-    EXPECT_EQ(node3.initialState().hardState, saved);
-    EXPECT_EQ(node3.initialState().confState, kMembers);
+  // Returns the leader's stored entries, below a bracket for its snapshot.
+  Row leaderRow() const {
+    Row row = entriesRow("leader", stored(leader));
+    const auto at = leader.snapshot()->metadata;
+    row.above = {
+        {.from = 1, .to = at.index, .text = "snapshot at " + entryId(at.index, at.term)}};
+    return row;
   }
 };
 
-TEST_F(Storage, Story) {
-  start();
-  appendAndRead();
-  snapshotAndCompact();
-  compactTooEarly();
-  serve();
-  installAndRestart();
+TEST_F(Example, CatchUp) {
+  snapshotAndCompact(leader, 4, 0);
+  catchUp("node 2", node2);
+  catchUp("node 3", node3);
+  EXPECT_EQ(snapshotsSent, 1) << "Only node 3 needs the snapshot.";
+}
+
+TEST_F(Example, KeepTwo) {
+  snapshotAndCompact(leader, 4, 2);
+  catchUp("node 3", node3);
+  EXPECT_EQ(snapshotsSent, 0) << "The leader has every entry that node 3 lacks.";
+}
+
+TEST_F(Example, OldTail) {
+  snapshotAndCompact(leader, 4, 0);
+  node3.append(entriesAt(3, {1, 1, 1}));
+  const Row before = entriesRow("node 3, before", stored(node3));
+  show("before", node3);
+  EXPECT_FALSE(node3.applySnapshot(*leader.snapshot()));
+  show("after", node3);
+  EXPECT_EQ(node3.lastIndex(), 4)
+      << "Entries after a conflicting entry must not survive.";
+  Row after = entriesRow("node 3, after", stored(node3));
+  for (Cell& cell : after.cells) cell.look = "bad";
+  after.from = node3.firstIndex() - 1;
+  after.cells.insert(after.cells.begin(), {.text = text(node3.snapshot()->metadata.term),
+                                           .look = kDummy.look});
+  Story(1, 6).draw("install", {leaderRow(), before, after}, {.legend = {kDummy}});
+}
+
+TEST_F(Example, TwoOrders) {
+  node2.append(entriesAt(5, {2}));
+  MemoryStorage hasty = node2;
+  snapshotAndCompact(hasty, 5, 0);
+  hasty.append(entriesAt(5, {3}));
+  show("compact, then write 5/t3", hasty);
+  node2.append(entriesAt(5, {3}));
+  snapshotAndCompact(node2, 5, 0);
+  show("write 5/t3, then compact", node2);
+  EXPECT_EQ(hasty.snapshot()->metadata.term, 2);
+  EXPECT_EQ(node2.snapshot()->metadata.term, 3);
+}
+
+TEST_F(Example, Whole) {
+  snapshotAndCompact(leader, /*applied=*/4, /*keep=*/0);
+  leader.append({{.term = 3, .index = 7}});
+  catchUp("node 2", node2);  // now the leader can commit and apply more
+  snapshotAndCompact(leader, /*applied=*/6, /*keep=*/1);
+  catchUp("node 3", node3);
+  show("leader", leader);
+  show("node 3", node3);
+  EXPECT_EQ(snapshotsSent, 1) << "Only node 3 needs the snapshot.";
+  EXPECT_EQ(node3.initialState().confState, kMembers) << "A snapshot names the members.";
+}
+
+using Pictures = Example;
+
+TEST_F(Pictures, Compaction) {
+  const Row second = entriesRow("node 2", stored(node2));
+  const Row third = entriesRow("node 3", stored(node3));
+  Row first = entriesRow("leader", stored(leader));
+  first.commit = 4;
+  Story(1, 6).draw("three-logs", {first, second, third});
+
+  snapshotAndCompact(leader, 4, 2);
+  Story(1, 6).draw("keep-two", {leaderRow(), third});
+  EXPECT_EQ(*leader.term(2), 1);
+  story.draw("compact",
+             {storageRow("leader", leader), storageRow("a new storage", MemoryStorage())},
+             {.legend = {kDummy}});
+
+  EXPECT_FALSE(leader.compact(4));
+  Story(1, 6).draw("serve", {leaderRow(), second, third});
+  EXPECT_EQ(*leader.entries(5, 7, 0), entriesAt(5, {3}));
+}
+
+TEST_F(Pictures, Append) {
+  node3.append(entriesAt(3, {1, 1, 1}));
+  const Row before = logRow("node 3, before", node3);
+  const auto batch = *leader.entries(3, 5, raft::kNoLimit);
+  story.startFrom({logRow("node 3, after", node3)});
+  node3.append(batch);
+  values(kRange, "entries 3 and 4");
+  EXPECT_EQ(node3.lastIndex(), 4);
+  story.draw("append",
+             {before, entriesRow("batch", batch), logRow("node 3, after", node3)});
+
+  snapshotAndCompact(node3, 3, 0);
+  node3.append(batch);
+  EXPECT_EQ(values(kRange, "if entry 3 were compacted"), "begin = 4, end = 5");
 }
 
 }  // namespace
