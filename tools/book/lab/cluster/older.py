@@ -3,12 +3,14 @@
 from __future__ import annotations
 
 import io
+import re
 import subprocess
 import tarfile
 from pathlib import Path
 
 from book.common.paths import BUILD, ROOT
 from book.cpp import programs
+from weave.story import STORY
 from weave.trees import emit
 
 FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # the first release; no format versions
@@ -21,6 +23,8 @@ SEVENTH = "1b5a9bb7437d58099b1a3fce4e82a9290ad56b29"  # version 1.3.0
 EIGHTH = "4e9d39b17ce75651043091982c64601623915ad7"  # version 1.4.0
 # The releases that have raftetcd and install headers.
 SINCE_SECOND = (SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH)
+# The first two releases list chapters that had no stage yet, which weave.story rejects.
+PLANNED_CHAPTER = re.compile(r"\[\[part\.chapter\]\]\n(?:\w.*\n)*planned = .*")
 
 
 def program(commit: str = FIRST) -> Path | None:
@@ -47,5 +51,7 @@ def last_stage_tree(commit: str) -> Path | None:
             return None
         with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
             archive.extractall(folder / "source")
+        story = folder / "source" / STORY
+        story.write_text(PLANNED_CHAPTER.sub("", story.read_text("utf-8")), "utf-8")
         emit.emit(None, tree, folder / "source")
     return tree
