@@ -9,7 +9,10 @@ from weave.story import Chapter
 
 
 def read_questions(chapter: Chapter) -> list[Question]:
-    found = [d for d in rst.read(ROOT / chapter.page, ROOT).directives if d.name == "question"]
+    """Omits the questions in the steps, which need the example and the code above them."""
+    page = ROOT / chapter.page
+    start = page.read_text(encoding="utf-8").partition("\nSelf-check\n")[0].count("\n")
+    found = [d for d in rst.read(page, ROOT).directives if d.name == "question" and d.line > start]
     return [
         Question(
             f"{chapter.title}, question {number}",

@@ -1,4 +1,4 @@
-"""Tests that the GIFT export contains every question of the pages, in a form that Moodle reads."""
+"""Tests that the GIFT export contains every self-check question, in a form that Moodle reads."""
 
 import html
 import re
@@ -23,8 +23,8 @@ def questions(tmp_path_factory):
     return formats.gift(file.read_text())
 
 
-def test_every_question_of_every_page_is_there_with_its_answer(questions):
-    pages = [path.read_text() for path in (ROOT / "chapters").glob("*.rst")]
+def test_the_essays_are_the_self_check_questions_with_their_answers(questions):
+    pages = [p.read_text().split("\nSelf-check\n")[1] for p in (ROOT / "chapters").glob("*.rst")]
     essays = [each for each in questions if not each["answers"]]
     assert len(essays) == sum(len(re.findall(r"^\.\. question::", page, re.M)) for page in pages)
     assert all(each["text"] and each["feedback"] for each in essays)
