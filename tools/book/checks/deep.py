@@ -692,7 +692,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "listings",
             "the tests that a chapter runs in the page pass, and catch its deliberate bugs",
             listings.check,
-            (*TREE, *WEAVE, "chapters", *PAGES_COMPILER),
+            (*TREE, *WEAVE, "chapters", "diagrams/stories", *PAGES_COMPILER),
             depth=Depth.DEEP,
             needs=("compiler",),
         ),

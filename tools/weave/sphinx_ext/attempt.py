@@ -73,14 +73,16 @@ class ExampleDirective(StoryDirective):
         harm = self.attempt(name).harms.get(run) if name else None
         output = stories.output(root, self.slug, run, name)
         command = f"$ ./book example {self.slug} {run}" + (name and f" --attempt {name}")
-        text = "\n".join([command, *output])
+        is_handout = self.config.weave_withheld is not None  # a handout has no ./book
+        prompt = [] if is_handout else [command]
+        text = "\n".join([*prompt, *output])
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
-        harmful = [n for n, line in enumerate(output, 2) if harm and harm in line]
+        harmful = [n for n, line in enumerate(output, len(prompt) + 1) if harm and harm in line]
         block.attributes.update(linenos=False, highlight_args={"hl_lines": harmful})
         box = nodes.container("", block, classes=["b-run", "b-example"])
         if harm:
             box["classes"] += ["b-harm", f"attempt-{name}"]
-        if self.env.new_serialno("example") == 0:
+        if not is_handout and self.env.new_serialno("example") == 0:
             note = _(
                 "Run this in the repository's root. To run your own code instead, edit the tree of "
                 "``./book stage {stage}``, and pass ``--tree practice/stages/{stage}``.",

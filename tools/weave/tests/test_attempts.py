@@ -63,6 +63,7 @@ def test_the_page_highlights_changed_lines_marked_lines_and_the_harm(tree):
 def test_a_handout_withholds_the_attempts_at_a_withheld_function(tree):
     html = page(tree, WITHHELD)
     assert "x-attempt" not in html and "count 0" in html
+    assert "--attempt" not in html and "--tree" not in html
 
 
 def test_an_attempt_that_lacks_a_hidden_line_must_say_why(tree):
