@@ -67,7 +67,9 @@ def one_line(text: str) -> str:
 
 def has_words(text: str) -> bool:
     """Returns whether a text has anything to translate, besides numbers, code and identifiers."""
-    return bool(WORD.search(PLACEHOLDER.sub("", markup.prose(text))))
+    # In a link to source code, a title of one word is an identifier, such as Advance.
+    phrases = [title for title in markup.role_titles(text) if " " in title]
+    return any(WORD.search(PLACEHOLDER.sub("", part)) for part in [markup.prose(text), *phrases])
 
 
 def share(entries: Iterable[Entry]) -> int:

@@ -48,6 +48,11 @@ def targets(text: str) -> Counter[str]:
     return found
 
 
+def role_titles(text: str) -> list[str]:
+    """Returns the title of each role, or an empty string for a role without one."""
+    return [_titled(piece["inside"])[0] for piece in PIECE.finditer(text) if piece["role"]]
+
+
 def prose(text: str) -> str:
     """Removes the markup. A □ replaces code, and any text that a role generates."""
     return PIECE.sub(_visible_text, text)

@@ -155,3 +155,9 @@ def test_words_are_found_in_python_also_inside_an_f_string():
     source = '# Translators: a tab\nA = N_("Build")\nb = f\'<p>{_("{n} min", n=3)}</p>\'\n_(A)\n'
     found = [(entry.english, entry.context_note) for entry in sources.in_python(source, "a.py")]
     assert found == [("Build", "a tab"), ("{n} min", "a.py")]
+
+
+def test_a_source_link_is_translated_only_if_its_title_is_in_ordinary_words() -> None:
+    assert catalogues.has_words("``msg`` (:etcd:`etcd's log <raft.go:515-524>`)")
+    for title in ("Advance", "watcherSetByKey", "c.send(v)", "515–524", "515, 524"):
+        assert not catalogues.has_words(f"``msg`` (:etcd:`{title} <raft.go:515-524>`)")
