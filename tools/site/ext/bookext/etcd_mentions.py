@@ -163,6 +163,8 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
                 weight = IN_OUR_CODE
         if any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
             weight *= 1 if "symptoms" in anchors else IN_TABLE
+        elif len(sections) == 1 and any("in_etcd" in parent for parent in _ancestors(literal)):
+            weight *= IN_TABLE  # a chapter's first block lists what its steps explain
         elif weight != IN_OUR_CODE and _opens_sentence(literal):
             weight += OPENS_SENTENCE
         location = location_of(page, literal)
