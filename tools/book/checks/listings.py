@@ -50,7 +50,10 @@ def runs_of(history: History, chapter: Chapter) -> list[dict[str, Any]]:
     return [
         common,
         *(common | options for options in data["commands"].values()),
-        *(common | {"bug": bug} | bug.get("options", {}) for bug in data["bugs"] + data["attempts"]),
+        *(
+            common | {"bug": bug} | bug.get("options", {})
+            for bug in data["bugs"] + data["attempts"]
+        ),
     ]
 
 

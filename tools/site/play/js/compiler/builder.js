@@ -5,8 +5,9 @@ import { _ } from "../../../../drawing/language.js";
 import { MAX_TEST_MEGABYTES } from "../../../../judge/memory.js";
 
 const NAMES = "--keep-section=name"; // whoever falls can say where: see tools/judge/place.js
-const PAGE_BYTES = 1 << 16;
-const MEMORY = `--max-memory=${Math.floor((MAX_TEST_MEGABYTES * 1e6) / PAGE_BYTES) * PAGE_BYTES}`;
+const PAGE_BYTES = 65536;
+const MAX_BYTES = MAX_TEST_MEGABYTES * 1e6;
+const MEMORY = `--max-memory=${MAX_BYTES - (MAX_BYTES % PAGE_BYTES)}`;
 // With line tables, a crash also names the reader's line: see lines.js.
 const LINE_TABLES = ["-debug-info-kind=line-tables-only", "-dwarf-version=4", "-gno-column-info"];
 const KEEP_LINES = "--keep-section=.debug_line";
