@@ -7,14 +7,12 @@ import re
 from collections import defaultdict
 from collections.abc import Iterable
 
-from book.etcd_source.source import Function, Source
+from book.etcd_source.source import MESSAGE_TYPE, STRING, Function, Source
 from weave.etcd import links, origins
 from weave.etcd.origins import Origin
 from weave.pages import rst
 
 COMPOUND = re.compile(r"(\w+\.)?\w*[a-z][A-Z]\w*")  # a single word could be anything
-MESSAGE_TYPE = re.compile(r"\bMsg[A-Z]\w+")  # etcd formats it into a log line
-STRING = re.compile(r'"((?:[^"\\\n]|\\.)+)"')
 
 
 class Declarations:

@@ -14,8 +14,7 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from book.etcd_source import checkouts, go_tokens
-from book.etcd_source.declarations import MESSAGE_TYPE, STRING
-from book.etcd_source.source import NOT_PROGRAM, Source
+from book.etcd_source.source import MESSAGE_TYPE, NOT_PROGRAM, STRING, Source
 from weave.etcd import facts, links, origins, releases
 
 MIN_OVERLAP = 0.5  # from here on, two functions may be versions of each other

@@ -16,12 +16,16 @@ from pathlib import Path
 
 from book.common import process
 from book.common.paths import BUILD
+from book.etcd_source import ranges
 from book.etcd_source.checkouts import Unavailable
 from book.lab.conformance import peers
-from weave.etcd import links
+from weave.etcd import links, origins
 from weave.etcd.facts import Fact
 
 SEARCHED = (".go", ".proto", ".tla", ".txt")  # files in which a name may occur
+MESSAGE_TYPE = re.compile(r"\bMsg[A-Z]\w+")  # etcd formats it into a log line
+STRING = re.compile(r'"((?:[^"\\\n]|\\.)+)"')
+ERROR = re.compile(r'\b(Err\w+) += [\w.]+\(.*?"(.+)"')  # the declaration of an error variable
 NOT_PROGRAM = re.compile(
     r"(_test|\.pb|\.gw)\.go$|(^|/)(mock\w*|testutils?|contrib|tests/framework)/"
 )
@@ -69,6 +73,8 @@ class Source:
             return f"etcd has no file {link.path}"
         if kind == "link":
             return _link_problem(path, link, names)
+        if kind == "message":
+            return self._message_problem(link, names[0])
         return self._function_problem(path, link, *names)
 
     def programs(self) -> Iterator[tuple[str, str, list[Function]]]:
@@ -89,6 +95,16 @@ class Source:
             files, key=lambda f: (max(i for i, s in enumerate(order) if f.startswith(s)), f)
         ):
             yield name, _text(files[name]), functions[files[name]]
+
+    def _message_problem(self, link: links.Link, message: str) -> str:
+        code = re.sub(r'" ?\+\s*"', "", "\n".join(ranges.lines(self.repositories, link)))
+        names = set(re.findall(r"\w+", code))
+        errors = [text for name, text in self._errors if name in names]
+        strings = "\n".join(STRING.findall(code) + errors)
+        for part in origins.fixed_parts(MESSAGE_TYPE.sub("…", message)):
+            if part not in strings:
+                return f"{link} has no `{part}`; link the emitting line, and write … for a value"
+        return ""
 
     def _function_problem(self, path: Path, link: links.Link, name: str, callee: str = "") -> str:
         functions = self.functions(path)[path]
@@ -120,6 +136,12 @@ class Source:
                 if path.suffix in SEARCHED and path.is_file():
                     found.update(re.findall(r"\w+", f"{path.name} {_text(path)}"))
         return found
+
+    @cached_property
+    def _errors(self) -> list[tuple[str, str]]:
+        """The name and text of each error variable, in whichever package."""
+        paths = (path for folder in self.repositories.values() for path in folder.rglob("*.go"))
+        return [error for path in paths for error in ERROR.findall(_text(path))]
 
     @cached_property
     def _tests(self) -> str:

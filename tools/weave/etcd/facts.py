@@ -18,6 +18,8 @@ from weave.pages import rst
 RECORD = "chapters/etcd-facts.txt"
 REWRITE = "./book test --only etcd-names --rewrite"
 TEST = re.compile(r"\bTest[A-Z]\w*")
+SYMPTOMS_HEADER = "* - What you see"
+LINKED_LITERAL = re.compile(r"``([^`]+)``\s+\(:etcd:`([^`]+)`")
 HEADER = [
     f"# Verified against these commits. Do not edit; run {REWRITE}",
     *(f"# {one.name} {one.commit}" for one in links.PINNED.values()),
@@ -31,6 +33,7 @@ class Fact:
     link TARGET NAME…            the file or its lines exist and contain the names
     function TARGET NAME         the line is inside the function of this name
     call TARGET NAME CALLEE      that function contains a call of CALLEE
+    message TARGET TEXT          the lines' strings or errors contain the fixed parts of TEXT
     test NAME                    etcd-io/raft has a test whose name starts like this
     name NAME                    the identifier occurs in the source
     """
@@ -61,6 +64,8 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             target = str(shown.link)
             words = ("function", target, shown.function) if shown.function else ("link", target)
             yield Fact(words, file, directive.line)
+        elif directive.name == "list-table" and SYMPTOMS_HEADER in directive.content:
+            yield from _messages(directive, file)
     for literal in page.literals:
         for name in TEST.findall(literal.text):
             yield Fact(("test", name), file, literal.line)
@@ -69,6 +74,16 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
         if caller := step.caller:
             callee = step.via or step.function.rpartition(".")[2]
             yield Fact(("call", str(caller.link), caller.function, callee), file, step.line)
+
+
+def _messages(table: rst.Directive, file: str) -> Iterator[Fact]:
+    """Yields a fact for each message that is directly followed by a link in parentheses."""
+    text = "\n".join(table.content)
+    for match in LINKED_LITERAL.finditer(text):
+        if len(words := match[1].split()) > 1:  # a single word is a metric, a flag or a name
+            line = table.content_line + text.count("\n", 0, match.start())
+            link = links.parse(rst.Role("etcd", match[2], file, line).target)
+            yield Fact(("message", str(link), " ".join(words)), file, line)
 
 
 def steps(page: rst.Page) -> Iterator[walk.Step]:

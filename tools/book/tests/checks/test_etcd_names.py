@@ -97,6 +97,28 @@ def test_false_facts_are_rejected(etcd, text, problem):
     assert problem in problems(etcd, text)[0]
 
 
+def test_the_message_of_a_symptom_must_be_at_its_link(etcd, tmp_path):
+    (tmp_path / "chapters").mkdir()
+    (tmp_path / "log.go").write_text(
+        '// lost %s at index\nlog("lost %s at " + "index %d")\nreturn ErrLost\n'
+        'var ErrLost = errors.New("lost at term")\n'
+    )
+    table = """.. list-table::
+
+   * - What you see
+   * - ``lost MsgApp at
+       index 12``
+       (:etcd:`etcd's log <log.go#L2>`)
+"""
+    reworded = table.replace("index", "term")
+    assert etcd_names.verify(tmp_path, stated(table), etcd, rewrite=True).ok
+    assert "log.go#L1 has no `lost`" in problems(etcd, table.replace("#L2", "#L1"))[0]
+    assert "log.go#L2 has no `at term`" in problems(etcd, reworded)[0]
+    assert not problems(etcd, reworded.replace("#L2", "#L3"))
+    assert etcd_names.verify(tmp_path, stated(table), None).ok
+    assert "a.rst:4: `message" in etcd_names.verify(tmp_path, stated(reworded), None).log
+
+
 def test_names_are_looked_up_in_the_source(etcd):
     assert not etcd.problem(facts.Fact(("name", "maxBatch"), "a.rst", 1))
     assert etcd.problem(facts.Fact(("name", "minBatch"), "a.rst", 1))
