@@ -43,7 +43,8 @@ TEST(KeyIndexGet, TreatsNoRevisionSpecially) {
   EXPECT_EQ(foundAt(0), 0) << "the key did not exist at revision 0";
   EXPECT_EQ(foundAt(-1), 0) << "the key did not exist at revision -1";
   EXPECT_EQ(foundAt(7), 7) << "the newest put is visible at its own revision";
-  EXPECT_EQ(foundAt(INT64_MAX), 7) << "the newest put is visible at all later revisions";
+  const std::int64_t largest = INT64_MAX;
+  EXPECT_EQ(foundAt(largest), 7) << "the newest put is visible at all later revisions";
 }
 
 // INV-MVCC-1
