@@ -7,6 +7,7 @@ import { button, make } from "../dom.js";
 const GREEN = /^✓/;
 const RED = /^✗/;
 const LARGE = 100000; // from here on, numbers are bytes that a reader waits for
+const MAX_OUTPUT_CHARACTERS = 150000; // of all tests together
 
 export class Report {
   /** goTo(file, line, column) leads into the editor. */
@@ -83,7 +84,11 @@ export class Report {
     this.rest.replaceChildren(...this.#coloured(lines.slice(from, to)));
     this.#draw(order);
     this.heard.hidden = said === "";
-    this.said.textContent = said;
+    const half = MAX_OUTPUT_CHARACTERS / 2;
+    this.said.textContent =
+      said.length > MAX_OUTPUT_CHARACTERS
+        ? `${said.slice(0, half)}\n…\n${said.slice(-half)}`
+        : said;
   }
 
   /** Shows a copy of the solution's explanation, if there is one, until the next result. */
