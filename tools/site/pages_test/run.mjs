@@ -484,7 +484,7 @@ singles.push(async () => {
 later("picture by keyboard", async () => {
   for (const path of chapters) {
     const { page, close } = await open(path);
-    const scene = page.locator("raft-scene").first();
+    const scene = page.locator("raft-scene:not(details *)").first();
     if (await scene.count()) {
       await scene.scrollIntoViewIfNeeded();
       await page.waitForSelector("raft-scene.alive");
@@ -494,7 +494,7 @@ later("picture by keyboard", async () => {
       await first.focus();
       await page.keyboard.press("ArrowDown");
       const at = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
-      const said = await page.locator(".play-now").first().innerText();
+      const said = await page.locator(".play-now:not(details *)").first().innerText();
       const steps = await page.locator("details.transcript li").count();
       await close();
       if (!at) return "the arrow key leaves the picture";

@@ -41,9 +41,11 @@ def _style(ink, comment, keyword, string, number, name):
 
 class Light(Style):
     background_color = "#f7f3ea"
+    highlight_color = "var(--marked)"
     styles = _style("#22201c", "#6a6358", "#1c4f87", "#7a3a12", "#7a2f75", "#0b5a52")
 
 
 class Dark(Style):
     background_color = "#1e2125"
+    highlight_color = "var(--marked)"
     styles = _style("#dedad1", "#a39c8f", "#8fc1f0", "#e6b18f", "#dda6d6", "#86d3c2")
