@@ -40,6 +40,7 @@ async function solves({ check }, { page, it, asked, complaints }) {
     const offer = await it.part(".ex-offer").innerText();
     await it.begin();
     const starter = [await it.check(), await it.lines()];
+    starter[1] += await it.part(".ex-rest").textContent(); // the folded failures
     const started = await it.mark();
     await it.write(await solved(it));
     const right = [await it.check(), await it.lines(), await it.mark()];
