@@ -136,7 +136,7 @@ AUTHOR = (
     Row("./book stage channel tree && ls tree/code/csp", r"channel\.hpp"),
     Row("./book example 8 empty-message --attempt keep-matching", r"apply \[3/t2"),
     Row("./book example log --attempt none", "choose one of always-replace", status=1),
-    Row("./book example log --tree tree", "that ./book stage LOG writes", status=1),
+    Row("./book example log --tree tree", "book stage LOG writes", status=1),
     Row(
         "./book stage log mine && sed -i 's/(committed, last)/(committed, lastIndex())/' "
         "mine/code/raft/log.cpp && ./book example log empty-message --tree mine",
