@@ -126,8 +126,14 @@ TailEvidence examineTail(std::string_view tail, const LogEnd& end) {
   const auto provesEntry = [&](const Survivor& record) {
     return record.type == RecordType::EntryType || record.state.commit > end.lastIndex;
   };
-  return {.spansWrites = spansWrites(survivors, end),
-          .hadEntries = std::ranges::any_of(survivors, provesEntry)};
+  // The indexes within one write rise, so an entry that overwrites another came later.
+  const auto overwrites = [](const Survivor& record, const Survivor& next) {
+    return next.type == RecordType::EntryType && next.index <= record.index;
+  };
+  return {
+      .spansWrites = spansWrites(survivors, end) ||
+                     std::ranges::adjacent_find(survivors, overwrites) != survivors.end(),
+      .hadEntries = std::ranges::any_of(survivors, provesEntry)};
 }
 
 }  // namespace server
