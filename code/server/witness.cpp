@@ -45,7 +45,7 @@ std::string Witness::proposalOf(const Server& server, MemberInfo self) {
   return proposal_ = attributesOf(self, RequestIds(self.id).next(), *version);
 }
 
-void askForAVote(const Server& server) {
+void logPromotionCommand(const Server& server) {
   const raft::NodeId self = server.status().id;
   for (const MemberInfo& member : server.members()) {
     if (member.id != self || !member.isLearner) continue;
@@ -69,7 +69,7 @@ void Witness::work(Server& server, const std::string& name,
   const auto look = [&] {
     if (isReplaceable(server.status())) server.tryTransferLeadershipOnShutdown();
     if (isKnown()) {
-      if (!std::exchange(hasAsked, true)) askForAVote(server);
+      if (!std::exchange(hasAsked, true)) logPromotionCommand(server);
       return true;
     }
     const auto proposal = proposalOf(server, self);

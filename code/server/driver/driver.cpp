@@ -59,11 +59,11 @@ Driver::Driver(Member& member, Cluster& cluster, State& state, const Limits& lim
       policy_(limits),
       commit_(log_->initialState().hardState.commit),
       newestSnapshot_(log_->snapshot()->metadata) {
-  RAFT_CHECK(member.applied() == newestSnapshot_.index, "the member was just opened");
+  RAFT_CHECK(member.handedOver() == newestSnapshot_.index, "the member was just opened");
 }
 
 Error Driver::process(const raft::Ready& rd) {
-  advancedIndex_ = member_.applied();  // the node has seen the last Ready advanced
+  advancedIndex_ = member_.handedOver();  // the node has seen the last Ready advanced
   hasSavedSinceReady_ = false;
 #if STAGE >= API
   updateConfirmer(rd);
@@ -141,18 +141,18 @@ void Driver::applyCommitted(const raftpb::Entries& entries) {
 
 // Passes the confirmed reads to the applier once their read index is in its queue.
 void Driver::releaseReads() {
-  if (!awaitsSnapshot_) reads_.apply(member_.applied());
+  if (!awaitsSnapshot_) reads_.apply(member_.handedOver());
 }
 
 void Driver::addRead(Reads::Reader reader) {
   reads_.add([this, reader = std::move(reader)] {
-    applier_.whenApplied(member_.applied(), reader);
+    applier_.whenApplied(member_.handedOver(), reader);
   });
 }
 
 void Driver::addBackup(OnBackup onBackup, const csp::Context& ctx) {
   reads_.add([this, ctx, onBackup = std::move(onBackup)] {
-    const raft::Index index = member_.applied();
+    const raft::Index index = member_.handedOver();
     const raft::Term term = *log_->term(index);
     const auto onCapture = [=](const CapturedState& state) {
       if (state.file) return onBackup(make_error_code(std::errc::not_supported));

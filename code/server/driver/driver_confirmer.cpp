@@ -32,7 +32,7 @@ void Driver::updateConfirmer(const raft::Ready& rd) {
 // A new leader's commit index may be too low until an entry of its own term is committed.
 void Driver::openConfirmer() {
   if (!limits_.readsAside || lead_ != id_ || confirmer_.isOpen()) return;
-  if (member_.applied() != commit_) return;  // a membership change may be pending
+  if (member_.handedOver() != commit_) return;  // a membership change may be pending
   const Result<raft::Term> commitTerm = log_->term(commit_);
   if (!commitTerm || *commitTerm != term_) return;
   const raftpb::ConfState& config = member_.members();

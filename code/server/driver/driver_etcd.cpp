@@ -35,7 +35,8 @@ void Driver::enqueueSnapshot(const Applier::OnCapture& onCapture) {
 // that this member adds replays the entry.
 void Driver::snapshotIfNeeded() {
   const bool isBusy = isCapturing_ || awaitsSnapshot_ || member_.isSavingSnapshot();
-  if (isBusy || hasSavedSinceReady_ || member_.applied() <= newestSnapshot_.index) return;
+  if (isBusy || hasSavedSinceReady_ || member_.handedOver() <= newestSnapshot_.index)
+    return;
   if (!limits_.makesSnapshots || !state_.needsSnapshot.exchange(false)) return;
   mustCompact_ = true;
   requestSnapshot(applier_.progress().size);

@@ -95,7 +95,7 @@ Error Driver::advanceSnapshot() {
 
 // Member::persist has written the entries up to this index, and their commit index.
 void Driver::requestSnapshot(const StateSize& size) {
-  const raft::Index index = member_.applied();
+  const raft::Index index = member_.handedOver();
   RAFT_CHECK(index <= log_->initialState().hardState.commit && index <= log_->lastIndex(),
              "a snapshot is not ahead of the saved log");
   newestSnapshot_ = {member_.members(), index, *log_->term(index)};

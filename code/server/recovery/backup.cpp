@@ -86,7 +86,7 @@ Result<raftpb::Snapshot> readMember(fs::Directory& directory, Application& appli
   if (const Error error = Formats(application.newestFormat()).open(*member)) return error;
   const auto log = member->config().storage;
   const raft::Index last = log->lastIndex();
-  for (raft::Index next = member->applied() + 1; next <= last;) {
+  for (raft::Index next = member->handedOver() + 1; next <= last;) {
     constexpr std::uint64_t kAtATime = 1U << 20U;
     const auto entries = log->entries(next, last + 1, kAtATime);
     if (!entries) return entries.error();

@@ -114,8 +114,11 @@ class Member {
   bool isRemoved() const { return isRemoved_; }
 #if STAGE >= SERVER
 
-  /// Returns the index of the last applied entry.
-  raft::Index applied() const { return applied_; }
+  /// Returns the index of the last entry that was handed over to be applied. Another
+  /// thread may not have applied that entry yet.
+  raft::Index handedOver() const { return applied_; }
+  /// The former name. Tests and the simulator call it, as they also mark older trees.
+  raft::Index applied() const { return handedOver(); }
 
   /// Returns the newest format in the log: see server/storage/formats.hpp.
   unsigned format() const;
@@ -146,7 +149,7 @@ class Member {
                  const ApplyConfChange& applyConfChange);
 
   // The following steps of carryOut do not call the application. A caller that uses them
-  // applies the entries itself, and applied() is the last entry that it was given.
+  // applies the entries itself.
 
   /// Writes the Ready and sends its messages in the right order. Also completes a
   /// snapshot that was written in the background, for which an empty Ready is enough.
@@ -183,7 +186,7 @@ class Member {
   /// Returns whether a snapshot that is written in the background is still incomplete.
   bool isSavingSnapshot() const { return disk_.isSavingAside(); }
 
-  /// Returns Raft's configuration after the entry at applied().
+  /// Returns Raft's configuration after the entry at handedOver().
   const raftpb::ConfState& members() const { return members_; }
 #endif
 #if STAGE >= JOIN_ETCD
