@@ -65,6 +65,7 @@ html_permalinks_icon = "§"
 
 copybutton_selector = "div[class*=highlight-] > div.highlight pre"
 copybutton_prompt_text = "$ "
+copybutton_line_continuation_character = "\\"
 html_context = {"book_base": os.environ.get("BOOK_BASE", "/")}
 # Where mistakes are reported, as https://github.com/OWNER/NAME; empty where nobody knows.
 book_repository = os.environ.get("BOOK_REPOSITORY", "")

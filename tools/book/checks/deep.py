@@ -443,9 +443,9 @@ def _among_etcds() -> list[Check]:
         ),
         _deep(
             "etcd-stack",
-            f"a Put in a goroutine dump of etcd {etcd_stack.VERSION} has the book's call path",
+            f"etcd {etcd_stack.VERSION} has the book's call path of a Put, symptoms and remedies",
             etcd_stack.check,
-            (*inputs, etcd_stack.MAP, etcd_stack.CHAPTER),
+            (*inputs, etcd_stack.MAP, "chapters"),
             after=(*after, "migrate-secure"),
         ),
         _deep(

@@ -1,6 +1,7 @@
 """The check `etcd-stack`: a Put in a real etcd has the call path that the book draws.
 
 The check runs the commands of the map's goroutine dump as printed, except for their ports.
+It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd.
 """
 
 from __future__ import annotations
@@ -9,6 +10,7 @@ import os
 import re
 import shutil
 import tempfile
+from functools import partial
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken
@@ -17,7 +19,7 @@ from book.common.paths import ROOT
 from book.lab.cluster import etcds, members
 from book.lab.conformance import peers
 from weave.etcd import facts
-from weave.pages import rst
+from weave.pages import rst, terminal
 
 MAP, CHAPTER = "docs/etcd-map.rst", "chapters/front-door.rst"
 VERSION = etcds.VERSIONS[-1]
@@ -31,17 +33,35 @@ def check(_: Context) -> Outcome:
     if not shutil.which("curl"):
         return Outcome(skipped="curl is not installed")
     try:
-        etcd, etcdctl = etcds.programs_for_version(VERSION)
+        programs = {name: etcds.tool(name) for name in ("etcdctl", "etcdutl")}
+        programs["etcd"] = etcds.build_from_source(VERSION)
     except peers.Absent as reason:
         return Outcome(skipped=f"no etcd {VERSION}: {reason}")
     with tempfile.TemporaryDirectory() as folder:
-        Path(folder, "etcd").symlink_to(etcd)
-        Path(folder, "etcdctl").symlink_to(etcdctl)
+        for name, program in programs.items():
+            Path(folder, name).symlink_to(program)
         env = {"PATH": folder + os.pathsep + os.environ["PATH"], "TMPDIR": folder}
-        done = process.run(["bash", "-c", recipe()], cwd=folder, env=env, timeout=120)
+        run = partial(process.run, cwd=folder, env=env, timeout=120)
+        done = run(["bash", "-c", recipe()])
+        errors = [
+            str(error)
+            for blocks in symptoms().values()
+            for error in terminal.check(blocks, lambda command: run(command).output)
+        ]
+    if errors:
+        return broken("\n".join(errors))
     if not done.ok:
         return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
     return compare(done.output, call_path())
+
+
+def symptoms() -> dict[str, list[rst.Directive]]:
+    """Returns the blocks that run stock etcd, by the slugs of their chapters."""
+    return {
+        page.stem: blocks
+        for page in sorted(ROOT.glob("chapters/*.rst"))
+        if (blocks := list(filter(terminal.uses_etcd, rst.read(page, ROOT).directives)))
+    }
 
 
 def recipe() -> str:

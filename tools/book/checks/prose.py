@@ -15,7 +15,7 @@ from book.common.paths import ROOT
 
 WIDTH = 100
 # Directives whose content is no prose.
-LITERAL = re.compile(r"^\s*\.\. (?:code-block|run|break-it|literalinclude|raw|math)::")
+LITERAL = re.compile(r"^\s*\.\. (?:code-block|run|terminal|break-it|literalinclude|raw|math)::")
 MARKUP = re.compile(r"^\s*(?:\.\. |:[\w-]+:)")  # a directive, a comment, a target, an option
 HEADING = re.compile(r"([=^~-])\1{3,}$")
 EXCERPT = re.compile(r"\.\. (?:newborn|grow|retire|recall)::")

@@ -19,7 +19,7 @@ from book.exercises.build_tree import replaced
 from weave import story
 from weave.errors import WeaveError
 from weave.pages import coverage as coverage_of
-from weave.pages import orders, rst, stage_tests
+from weave.pages import orders, outputs, rst, stage_tests
 from weave.story import Chapter
 from weave.trees.history import History
 
@@ -82,7 +82,8 @@ def _directives() -> Iterator[rst.Directive]:
 
 def has_directive(kind: str, page: Path) -> bool:
     """A fast test that may also match inside a literal block, but never misses a directive."""
-    return page.is_file() and f"{kind}::" in page.read_text(encoding="utf-8")
+    pattern = r"run::|terminal::(?!\s+:etcd:)" if kind == "run" else f"{kind}::"
+    return page.is_file() and bool(re.search(pattern, page.read_text(encoding="utf-8")))
 
 
 def run_directives(kind: str, slug: str, context: Context) -> Outcome:
@@ -109,7 +110,7 @@ def directive_inputs(kind: str, slug: str) -> Iterator[str]:
 
 def _on_page(kind: str, slug: str) -> list[rst.Directive]:
     page = rst.read(ROOT / story.load().chapter(slug).page, ROOT)
-    return [directive for directive in page.directives if directive.name == kind]
+    return [directive for directive in page.directives if outputs.kind_of(directive) == kind]
 
 
 def _command_inputs(history: History, chapter: Chapter, at: rst.Directive) -> Iterator[str]:

@@ -656,7 +656,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "core": _without(COMPILE + GTEST, "make", "liblmdb-dev") + FAST_COMPILE,
     "stages": STAGES + SYMBOLS + FAST_COMPILE,
     "warnings": STAGES + SYMBOLS + FAST_COMPILE + EVERY_CLANG,
-    "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL,
+    "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL + ETCDCTL,
     "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
     "lint": NODE + NPM,
     "clang-format": _only(TEST, "clang-format-16"),

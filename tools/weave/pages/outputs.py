@@ -25,7 +25,7 @@ from pathlib import Path
 from weave.errors import WeaveError
 from weave.files import write_if_changed
 from weave.locks import exclusive
-from weave.pages import coverage, orders, rst, stage_tests
+from weave.pages import coverage, orders, rst, stage_tests, terminal
 from weave.story import Chapter, Stage
 from weave.trees import emit
 from weave.trees.cmake import same_everywhere
@@ -103,6 +103,13 @@ def _check(
                 errors.append(_differs(history, job, output))
     for page, changes in new_text.items():
         _rewrite(page, changes)
+    sessions: dict[tuple[str, str], list[rst.Directive]] = {}
+    for job in jobs:
+        if job.directive.name == "terminal":
+            sessions.setdefault((job.directive.file, job.stage.name), []).append(job.directive)
+    for (_, stage), blocks in sessions.items():
+        tree = history.root / "build/stages" / stage
+        errors += terminal.check(blocks, lambda command: _call(command, tree, PATIENCE)[1])
     planted = [job for job in jobs if job.directive.name == "break-it"]
     with ThreadPoolExecutor(BUILDERS) as pool:
         for found in pool.map(
@@ -112,10 +119,16 @@ def _check(
     if say and not errors:
         done = f", {sum(map(len, new_text.values()))} rewritten" if rewrite else ""
         print(
-            f"{len(runs)} commands print the output that the pages show{done}, {len(planted)} "
-            "breaks are caught"
+            f"{len(jobs) - len(planted)} commands print the output that the pages show{done}, "
+            f"{len(planted)} breaks are caught"
         )
     return errors
+
+
+def kind_of(directive: rst.Directive) -> str:
+    """A `terminal` block is checked with the `run` blocks, unless it needs stock etcd."""
+    is_ours = directive.name == "terminal" and not terminal.uses_etcd(directive)
+    return "run" if is_ours else directive.name
 
 
 def _jobs(
@@ -127,7 +140,7 @@ def _jobs(
         if wanted and chapter.slug not in wanted:
             continue
         for directive in rst.read(path, history.root).directives:
-            if directive.name in ("run", "break-it") and only in (None, directive.name):
+            if kind_of(directive) in ((only,) if only else ("run", "break-it")):
                 try:
                     stage = coverage.stage_of(history, directive.options.get("stage", ""), chapter)
                     if directive.name == "break-it":
@@ -245,7 +258,8 @@ def _whole(job: Job) -> bool:
 
 def _programs(job: Job) -> list[str]:
     """The targets that a command needs."""
-    return re.findall(r"(?<![\w/])(?:\./)?b/(?:\w+/)*(\w+)", job.directive.argument)
+    text = job.directive.argument or "\n".join(job.directive.content)  # `terminal` has no argument
+    return re.findall(r"(?<![\w/])(?:\./)?b/(?:\w+/)*(\w+)", text)
 
 
 def _prepare(history: History, stage: Stage, jobs: list[Job]) -> WeaveError | None:
@@ -260,7 +274,7 @@ def _prepare(history: History, stage: Stage, jobs: list[Job]) -> WeaveError | No
         j
         for j in jobs
         if j.stage is stage
-        and j.directive.name == "run"
+        and kind_of(j.directive) == "run"
         and j.directive.options.get("in") != "repo"
     ]
     if failed or not runs:

@@ -42,6 +42,7 @@ LITERAL = (
     "raw",
     "run",
     "supporting",
+    "terminal",
     "toctree",
 )
 TITLED = re.compile(r"^(?P<title>.*?)\s*<(?P<target>[^<>]+)>$", re.DOTALL)

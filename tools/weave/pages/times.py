@@ -20,7 +20,7 @@ MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
 FOLDS = ("fold", "background")
 AROUND_PROSE = (*excerpts.VERBS, "after")  # only their content is prose
-NOT_PROSE = ("run", "attempt", "example", "for-teachers", "on-slide", *FOLDS)
+NOT_PROSE = ("run", "terminal", "attempt", "example", "for-teachers", "on-slide", *FOLDS)
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 

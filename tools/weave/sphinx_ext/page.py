@@ -352,6 +352,28 @@ class RunDirective(base.WeaveDirective):
         return [box]
 
 
+class TerminalDirective(base.WeaveDirective):
+    """Shell commands and their output, which weave/pages/terminal.py compares."""
+
+    has_content = True
+    option_spec = {"stage": directives.unchanged, "etcd": directives.flag}
+
+    def make(self) -> list[nodes.Node]:
+        text = "\n".join(self.content)
+        block = nodes.literal_block(text, text, language="console", classes=["b-console"])
+        block["linenos"] = False
+        box = nodes.container("", block, classes=["b-run"])
+        if "etcd" in self.options:
+            box["classes"].append("b-real-etcd")
+            if self.env.new_serialno("real-etcd") == 0:
+                note = _(
+                    "Run this in Bash, with etcd 3.7's programs on your ``PATH`` and no ``ETCD_*`` "
+                    "or ``ETCDCTL_*`` variable set. It uses its own ports and directory."
+                )
+                box += nodes.paragraph("", "", *self.own(note), classes=["b-where"])
+        return [box]
+
+
 class BreakItDirective(base.WeaveDirective):
     """One wrong line, why it is wrong, and the test that dies of it."""
 
@@ -477,6 +499,7 @@ def setup(app: Any) -> None:
         ("map", MapDirective),
         ("proofs", ProofsDirective),
         ("run", RunDirective),
+        ("terminal", TerminalDirective),
         ("break-it", BreakItDirective),
         ("measured", MeasuredDirective),
     ):
