@@ -26,6 +26,8 @@ from weave.pages.stories import FOLDER
 SOURCES = ROOT / FOLDER
 TEXT_HEADER = "code/base/text.hpp"  # story.hpp needs it, and the first stages lack it
 LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
+# Parts of these modules need other libraries, so a header brings only the sources named after it.
+PARTIAL_MODULES = ("backend", "etcdserver", "grpc", "kv", "rafthttp", "raftnet", "server", "sim")
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
 LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
@@ -83,8 +85,10 @@ def build(source: Path, code: Mapping[str, str], where: Path) -> None:
     launcher = ["ccache"] if shutil.which("ccache") else []
     flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
     for unit in ("stage", "test", "story"):
-        run(*launcher, compiler, *flags, "-c", f"{unit}.cpp", "-o", f"{unit}.o")
-    run(compiler, "test.o", "stage.o", "story.o", "-lgtest", "-pthread", "-o", "story")
+        run(*launcher, compiler, *flags, "-ffunction-sections", "-c", f"{unit}.cpp", "-o", f"{unit}.o")
+    # A function that the story never calls may refer to sources or libraries that are absent.
+    link = ["-Wl,--gc-sections", "-lgtest", "-pthread"]
+    run(compiler, "test.o", "stage.o", "story.o", *link, "-o", "story")
 
 
 def play(where: Path, tests: str, attempt: str = "") -> Played:
@@ -110,14 +114,16 @@ def play(where: Path, tests: str, attempt: str = "") -> Played:
 
 def needed_files(tree: Mapping[str, str], story: str) -> dict[str, str]:
     """Returns the headers that the story reaches, and the sources of those headers' modules."""
-    modules = {name: found[1] for name in tree if (found := LIBRARY_SOURCE.fullmatch(name))}
+    library = list(filter(LIBRARY_SOURCE.fullmatch, tree))
     needed: dict[str, str] = {}
     unread = [story]
     while unread:
         for header in INCLUDE.findall(unread.pop()):
             if (SOURCES / header).exists():
                 unread.append((SOURCES / header).read_text(encoding="utf-8"))
-            sources = (name for name, module in modules.items() if header.startswith(f"{module}/"))
+            module = header.partition("/")[0]
+            prefix = header.removesuffix(".hpp") if module in PARTIAL_MODULES else f"{module}/"
+            sources = (name for name in library if name.startswith(f"code/{prefix}"))
             for name in (f"code/{header}", *sources):
                 if name in tree and name not in needed:
                     needed[name] = tree[name]
