@@ -28,6 +28,8 @@ TEXT_HEADER = "code/base/text.hpp"  # story.hpp needs it, and the first stages l
 LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
 # Parts of these modules need other libraries, so a header brings only the sources named after it.
 PARTIAL_MODULES = ("backend", "etcdserver", "grpc", "kv", "rafthttp", "raftnet", "server", "sim")
+# The server's Driver reaches their headers without calling them, and they would bring all of TLS.
+NETWORK_SOURCES = ("code/rafthttp/http.cpp", "code/server/membership/identity.cpp")
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
 LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
@@ -114,7 +116,7 @@ def play(where: Path, tests: str, attempt: str = "") -> Played:
 
 def needed_files(tree: Mapping[str, str], story: str) -> dict[str, str]:
     """Returns the headers that the story reaches, and the sources of those headers' modules."""
-    library = list(filter(LIBRARY_SOURCE.fullmatch, tree))
+    library = [n for n in tree if LIBRARY_SOURCE.fullmatch(n) and n not in NETWORK_SOURCES]
     needed: dict[str, str] = {}
     unread = [story]
     while unread:

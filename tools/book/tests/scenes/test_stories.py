@@ -105,6 +105,12 @@ def test_a_story_compiles_the_modules_that_it_reaches_without_their_tests():
     assert story_program.needed_files(needed | others, '#include "a/a.hpp"') == needed
 
 
+def test_a_story_that_reaches_the_http_header_compiles_no_tls():
+    header = {"code/rafthttp/http.hpp": ""}
+    tls = {"code/rafthttp/http.cpp": '#include "rafthttp/tls.hpp"', "code/rafthttp/tls.cpp": ""}
+    assert story_program.needed_files(header | tls, '#include "rafthttp/http.hpp"') == header
+
+
 @pytest.mark.parametrize("count", [0, 2])
 def test_a_line_must_occur_once(count):
     with pytest.raises(Refusal, match=f"{count} lines of {FILE}"):
