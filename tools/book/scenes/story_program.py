@@ -86,8 +86,9 @@ def build(source: Path, code: Mapping[str, str], where: Path) -> None:
     compiler = cmake.quick_compiler() or "g++"
     launcher = ["ccache"] if shutil.which("ccache") else []
     flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
+    flags.append("-ffunction-sections")
     for unit in ("stage", "test", "story"):
-        run(*launcher, compiler, *flags, "-ffunction-sections", "-c", f"{unit}.cpp", "-o", f"{unit}.o")
+        run(*launcher, compiler, *flags, "-c", f"{unit}.cpp", "-o", f"{unit}.o")
     # A function that the story never calls may refer to sources or libraries that are absent.
     link = ["-Wl,--gc-sections", "-lgtest", "-pthread"]
     run(compiler, "test.o", "stage.o", "story.o", *link, "-o", "story")
