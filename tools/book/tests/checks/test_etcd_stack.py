@@ -1,8 +1,13 @@
 """The check `etcd-stack` compares a goroutine dump with the chapter's call path."""
 
+import re
+
 import pytest
 
 from book.checks import etcd_stack
+from book.common.paths import ROOT
+from weave import story
+from weave.pages import rst, terminal
 
 STACK = [
     "(*node).stepWithWaitOption",
@@ -14,6 +19,8 @@ STACK = [
     "(*kvServer).Put",
 ]
 LOOPS = ["(*node).run", "(*raftNode).start.func1", "(*EtcdServer).run", "(*fifo).run"]
+# The host and port of a URL, or HOST:PORT alone.
+ADDRESS = re.compile(r"(?<=://)[\w.:\[\]-]+|[\w.-]*:\d{4,5}\b")
 
 
 def dump(functions: list[str]) -> str:
@@ -48,3 +55,17 @@ def test_the_recipe_takes_the_dump_and_starts_no_debugger() -> None:
     script = etcd_stack.recipe()
     assert "pprof/goroutine" in script
     assert "dlv" not in script
+
+
+def test_terminal_blocks_use_only_loopback_and_their_chapters_ports() -> None:
+    addresses = [
+        (chapter, address)
+        for chapter in story.load().chapters
+        for block in rst.read(ROOT / chapter.page, ROOT).directives
+        if block.name == "terminal"
+        for command in terminal.commands(block)
+        for address in ADDRESS.findall(command.text)
+    ]
+    assert addresses
+    for chapter, address in addresses:
+        assert re.fullmatch(rf"127\.0\.0\.1:25{chapter.number:02}\d", address), chapter.page
