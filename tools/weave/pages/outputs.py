@@ -108,8 +108,7 @@ def _check(
         if job.directive.name == "terminal":
             sessions.setdefault((job.directive.file, job.stage.name), []).append(job.directive)
     for (_, stage), blocks in sessions.items():
-        tree = history.root / "build/stages" / stage
-        errors += terminal.check(blocks, lambda command: _call(command, tree, PATIENCE)[1])
+        errors += _run_session(blocks, history.root / "build/stages" / stage)
     planted = [job for job in jobs if job.directive.name == "break-it"]
     with ThreadPoolExecutor(BUILDERS) as pool:
         for found in pool.map(
@@ -324,6 +323,10 @@ def _run(history: History, job: Job) -> list[str]:
         )
     printed = _normal(out.splitlines(), history, tree)
     return _without_new_tests(printed, _normal(job.directive.content, history))
+
+
+def _run_session(blocks: list[rst.Directive], tree: Path) -> list[WeaveError]:
+    return terminal.check(blocks, lambda command: _call(command, tree, PATIENCE)[1])
 
 
 def _without_new_tests(printed: list[str], shown: list[str]) -> list[str]:
