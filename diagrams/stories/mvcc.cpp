@@ -1,5 +1,5 @@
-// The story of the chapter on MVCC: six writes to two keys, reads at earlier revisions,
-// a compaction and a hash.
+// The story of the chapter on MVCC: six writes to two keys, Ann's reads at revision 5,
+// Ben's watch from revision 6, compactions and hashes.
 #include <gtest/gtest.h>
 
 #include "base/crc32c.hpp"
@@ -31,7 +31,7 @@ const Line kKept{.name = "kept",
                      "kept = begin + {kept - changes_.cbegin()}"};
 
 constexpr Index kFirst = 2, kEnd = 8;
-const mvcc::KeyRange kColour{"colour"};
+const mvcc::KeyRange kColour{"colour"}, kAll{"a", "z"};
 const Cell kRemoved{.text = "removed", .look = "absent"};
 
 Row emptyRow(const std::string& label) {
@@ -74,7 +74,7 @@ std::vector<Row> rowsOf(const Store& store) {
 
 /// Returns the arrows from the key index to the records that a read of both keys finds.
 std::vector<Mark> lookups(const Store& store, std::int64_t atRev) {
-  const auto found = store.range({"a", "z"}, atRev);
+  const auto found = store.range(kAll, atRev);
   std::vector<Mark> arrows;
   for (const KeyValue& kv : *found) {
     arrows.push_back({.from = kv.modRevision,
@@ -83,6 +83,58 @@ std::vector<Mark> lookups(const Store& store, std::int64_t atRev) {
                       .rows = {kv.key == "colour" ? 1 : 3, 2}});
   }
   return arrows;
+}
+
+/// Returns a store that has applied the example's writes up to `revision`.
+Store storeAt(std::int64_t revision) {
+  Store store;
+  store.put("colour", "blue");
+  store.put("size", "small");
+  store.put("colour", "red");
+  store.put("size", "large");
+  if (revision >= 6) store.deleteRange(kColour);
+  if (revision >= 7) store.put("size", "huge");
+  return store;
+}
+
+/// Returns the result of a read as text.
+std::string list(const Store& store, std::int64_t atRev) {
+  const auto found = store.range(kAll, atRev);
+  if (!found) return found.error().message();
+  std::string words;
+  for (const KeyValue& kv : *found) {
+    words += text(words.empty() ? "" : " ", kv.key, "=", kv.value.view());
+  }
+  return words;
+}
+
+std::string records(const Store& store) {
+  std::string words;
+  for (const auto& [at, kv] : store.bucket_) {
+    words +=
+        text(words.empty() ? "" : ", ", at.isTombstone ? "tombstone" : kv.value.view(),
+             " at ", at.revision.main);
+  }
+  return words;
+}
+
+/// Draws each value of `key` as a bar over the revisions at which a read returns it. The
+/// bar is dashed if `store` no longer has the record.
+Row barsRow(const std::string& key, const Store& store) {
+  const Store whole = storeAt(7);
+  Row row{.label = key, .from = kFirst, .isEvent = true};
+  for (Index revision = kFirst; revision < kEnd; ++revision) {
+    const auto at = whole.index_.at(key).get(revision);
+    if (!at) {
+      row.cells.emplace_back();
+    } else if (at->revision.main < revision) {
+      ++row.cells.back().span;
+    } else {
+      row.cells.push_back({.text = text(whole.bucket_.at(*at).value.view()),
+                           .look = store.bucket_.contains(*at) ? "" : "absent"});
+    }
+  }
+  return row;
 }
 
 void write(Story& story, Store& store) {
@@ -154,7 +206,7 @@ TEST(Story, Mvcc) {
   EXPECT_FALSE(store.compact(5));
   values(kKept, "colour, compaction at 5", 1);
   EXPECT_EQ(store.size(), 4);
-  EXPECT_EQ(*store.range({"a", "z"}, 5), *earlier.range({"a", "z"}, 5));
+  EXPECT_EQ(*store.range(kAll, 5), *earlier.range(kAll, 5));
   EXPECT_EQ(store.range(kColour, 3).error(), mvcc::Errc::Compacted);
   EXPECT_EQ(store.range(kColour, 4).error(), mvcc::Errc::Compacted);
   story.draw("compact", rowsOf(store, earlier),
@@ -162,6 +214,101 @@ TEST(Story, Mvcc) {
               .legend = {kRemoved}});
   branch(story, earlier);
   hash(story, store, earlier);
+}
+
+TEST(Story, TwoPages) {
+  EXPECT_EQ(storeAt(5).range(kColour)->at(0).value, "red");
+  const Store store = storeAt(7);
+  EXPECT_EQ(store.range({"size"})->at(0).value, "huge");
+  for (int revision = 1; revision <= 7; ++revision) {
+    EXPECT_NE(list(store, revision), "colour=red size=huge");
+  }
+  Row colour = barsRow("colour", store), size = barsRow("size", store);
+  colour.cells[1].look = size.cells.back().look = "focus";
+  colour.above = {{.at = 5, .text = "Ann's page 1"}};
+  size.below = {{.at = 7, .text = "Ann's page 2"}};
+  Story(kFirst, kEnd - 1, "revision").draw("pages", {colour, size});
+}
+
+TEST(Example, Deletion) {
+  Store store = storeAt(5);
+  const std::string before = list(store, 5);
+  say("Ann reads at 5: ", before);
+  store.deleteRange(kColour);
+  say("colour is deleted at ", store.currentRev());
+  say("Ann reads at 6: ", list(store, 6));
+  say("Ann reads at 5: ", list(store, 5));
+  EXPECT_EQ(list(store, 5), before);
+}
+
+TEST(Example, Compaction) {
+  Store store = storeAt(7);
+  const std::string before = list(store, 5);
+  EXPECT_FALSE(store.compact(5));
+  say("kept: ", records(store));
+  say("Ann reads at 5: ", list(store, 5));
+  EXPECT_EQ(list(store, 5), before);
+  if (list(store, 5) == before) return;
+  Story(kFirst, kEnd - 1, "revision")
+      .draw(
+          "bars", {barsRow("colour", store), barsRow("size", store)},
+          {.guides = {{.from = 5, .to = 5, .text = "Ann's read"}}, .legend = {kRemoved}});
+}
+
+// The store has no watches yet, so Ben takes his events directly from the bucket.
+TEST(Example, Watch) {
+  Store store = storeAt(7);
+  std::map<std::string, std::string> cache;
+  const auto listed = *store.range(kAll, 5);
+  for (const KeyValue& kv : listed) cache[kv.key] = kv.value.view();
+  EXPECT_FALSE(store.compact(6));
+  say("kept: ", records(store));
+  for (const auto& [at, kv] : store.bucket_) {
+    if (at.revision.main < 6) continue;
+    say("event ", at.revision.main, at.isTombstone ? ": delete " : ": put ", kv.key);
+    cache[kv.key] = kv.value.view();
+    if (at.isTombstone) cache.erase(kv.key);
+  }
+  std::string cached;
+  for (const auto& [key, value] : cache) cached += text(" ", key, "=", value);
+  say("Ben's cache:", cached);
+  say("the store:   ", list(store, 0));
+  EXPECT_EQ(cached, " " + list(store, 0));
+}
+
+TEST(Example, Hashes) {
+  Store done = storeAt(7), slow = done;
+  EXPECT_FALSE(done.compact(5));
+  slow.compactRev_ = 5;  // like an etcd member that has yet to remove the records
+  Store corrupt = done;
+  corrupt.bucket_.at({{5}}).value = "largd";
+  const auto report = [&](const char* member, const Store& store) {
+    const std::uint32_t hash = *store.hashByRev(6);
+    say(member, store.size(), " records, hash ", hash,
+        hash == *done.hashByRev(6) ? "" : ", alarm");
+  };
+  report("member 1: ", done);
+  report("member 2: ", slow);
+  report("member 3: ", corrupt);
+  EXPECT_EQ(*slow.hashByRev(6), *done.hashByRev(6));
+  EXPECT_NE(*corrupt.hashByRev(6), *done.hashByRev(6));
+}
+
+TEST(Example, WholeStory) {
+  Store store = storeAt(5);
+  const std::int64_t listRev = store.currentRev();
+  say("page 1: ", store.range({"colour"}, listRev)->at(0).value.view());
+
+  store.deleteRange({"colour"});
+  store.put("size", "huge");
+  (void)store.compact(5);
+  say("page 2: ", store.range({"size"}, listRev)->at(0).value.view());
+
+  (void)store.compact(6);
+  say("page 2 again: ", store.range({"size"}, listRev).error().message());
+  say("new list: ", list(store, store.currentRev()));
+  EXPECT_EQ(store.range(kAll, listRev).error(), mvcc::Errc::Compacted);
+  EXPECT_EQ(list(store, 7), "size=huge");
 }
 
 }  // namespace
