@@ -64,6 +64,44 @@ pb::TxnRequest takeLock() {
                {{pb::RangeRequest{.key = "lock"}}});
 }
 
+/// Returns A's first transaction, whose last operation reads a future revision.
+pb::TxnRequest takeLockAndRead() {
+  pb::TxnRequest request = takeLock();
+  request.success.push_back({pb::RangeRequest{.key = "door", .revision = 99}});
+  return request;
+}
+
+const pb::AlarmRequest kNoSpace{pb::AlarmAction::Activate, 1, pb::AlarmType::NoSpace};
+const raftpb::Entry kAuthEnable{.index = 25, .data = std::string("\xc2\x3e\x00", 3)};
+
+/// Returns the state after entry 19.
+State withFreeLock() {
+  State state;
+  while (state.kv.currentRev() < 6) state.kv.put("lock", "taken");
+  EXPECT_TRUE(applyEntry(state, entryOf(kFirst, putOf("lock", "free"))));
+  return state;
+}
+
+std::string keys(const State& state) {
+  std::string words = keysOf(state);
+  words.pop_back();
+  return words;
+}
+
+/// Returns the budget of a member on which no client waits.
+std::shared_ptr<apply::ResponseBudget> noClient(std::uint64_t) {
+  auto budget = std::make_shared<apply::ResponseBudget>();
+  budget->exhaust();
+  return budget;
+}
+
+std::string resultOf(const apply::Outcome& outcome) {
+  if (outcome.refusal) return outcome.refusal.message();
+  const auto* response = std::get_if<pb::TxnResponse>(&outcome.response);
+  if (!response) return "done";
+  return response->succeeded ? "takes the lock" : "the lock is not free";
+}
+
 /// Applies a request to a copy of the state, as a member without a waiting client does.
 apply::Outcome withoutClient(State state, const pb::Request& request) {
   apply::ResponseBudget budget;
@@ -96,8 +134,7 @@ Row naiveRow(State state, const pb::TxnRequest& request, bool isAsked) {
 }
 
 void rejectInvalidRead(Member& member) {
-  pb::TxnRequest request = takeLock();
-  request.success.push_back({pb::RangeRequest{.key = "door", .revision = 99}});
+  const pb::TxnRequest request = takeLockAndRead();
   Story(1, 3, "operation")
       .draw("naive",
             {{.label = "entry 20", .cells = {{"put lock"}, {"put door"}, {"read at 99"}}},
@@ -130,18 +167,106 @@ TEST(Story, Apply) {
   EXPECT_EQ(readBy(withoutClient(member.state, takeLock())), "");
   EXPECT_EQ(readBy(member.applyNext("B", takeLock())), "lock=mine ");
   story.startFrom({member.rows[0]});
-  member.applyNext(
-      "alarm", pb::AlarmRequest{pb::AlarmAction::Activate, 1, pb::AlarmType::NoSpace});
+  member.applyNext("alarm", kNoSpace);
   member.rows[0].below = {
       {.from = member.state.consistentIndex, .to = kLast, .text = "NOSPACE"}};
   EXPECT_EQ(member.applyNext("put", putOf("lock", "free")).refusal, pb::Errc::NoSpace);
   story.draw("alarm", member.rows, legend);
 
-  const std::string authEnable("\xc2\x3e\x00", 3);
-  EXPECT_EQ(applyEntry(member.state, {.index = 25, .data = authEnable}).error().message(),
+  EXPECT_EQ(applyEntry(member.state, kAuthEnable).error().message(),
             "field 1000 is unknown");
   EXPECT_EQ(member.state.consistentIndex, 24);
   EXPECT_EQ(member.state.kv.currentRev(), 8);
+}
+
+TEST(Story, Diverged) {
+  std::vector<Row> rows;
+  for (const bool isAsked : {true, false}) {
+    State state = withFreeLock();
+    const std::string before = valueOf(state, "lock");
+    (void)naiveTxn(state, takeLockAndRead(), isAsked);
+    EXPECT_EQ(valueOf(state, "lock"), isAsked ? "free" : "mine");
+    rows.push_back({.title = isAsked ? "Member 1" : "Members 2 and 3",
+                    .label = "log",
+                    .from = kFirst,
+                    .cells = {{"put"}, {"transaction"}},
+                    .isEvent = true});
+    rows.push_back(
+        {.label = "key: lock",
+         .from = kFirst,
+         .cells = {{before}, {.text = valueOf(state, "lock"), .look = "focus"}},
+         .isEvent = true});
+  }
+  Story(kFirst, kFirst + 1).draw("diverged", rows);
+}
+
+TEST(Example, Halfway) {
+  State state = withFreeLock();
+  const auto send = [&](const char* name, const pb::TxnRequest& request) {
+    say(name, resultOf(apply::outcomeOf(apply::txn(state, request))));
+    say("  keys: ", keys(state));
+  };
+  send("A: ", takeLockAndRead());
+  EXPECT_EQ(keys(state), "lock=free");
+  send("A retries: ", takeLock());
+}
+
+TEST(Example, SkipReads) {
+  for (int member = 1; member <= 3; ++member) {
+    State state = withFreeLock();
+    const auto result = naiveTxn(state, takeLockAndRead(), member == 1);
+    say("member ", member, result ? ": executed, " : ": rejected, ", keys(state));
+    EXPECT_EQ(!result, member == 1);
+  }
+}
+
+TEST(Example, NoBudget) {
+  for (int member = 1; member <= 3; ++member) {
+    State state = withFreeLock();
+    const auto budget = member == 1 ? nullptr : noClient(0);
+    const auto result = apply::txn(state, takeLockAndRead(), budget.get());
+    say("member ", member, result ? ": executed, " : ": rejected, ", keys(state));
+    EXPECT_FALSE(result);
+  }
+}
+
+std::vector<raftpb::Entry> wholeLog() {
+  return {entryOf(20, takeLockAndRead()), entryOf(21, takeLock()),
+          entryOf(22, takeLock()), entryOf(23, kNoSpace),
+          entryOf(24, putOf("lock", "free"))};
+}
+
+TEST(Example, UnknownRequest) {
+  State state = withFreeLock();
+  for (const auto& entry : wholeLog()) EXPECT_TRUE(applyEntry(state, entry));
+  for (const auto& entry :
+       {kAuthEnable, entryOf(26, pb::DeleteRangeRequest{.key = "lock"})}) {
+    const auto applied = applyEntry(state, entry);
+    if (!applied) {
+      say("entry ", entry.index, ": ", applied.error().message(), "; the member stops");
+      break;
+    }
+    say("entry ", entry.index, ": ", resultOf(applied->outcome));
+  }
+  say("after entry ", state.consistentIndex, ": ", keys(state));
+  EXPECT_EQ(state.consistentIndex, 24);
+}
+
+TEST(Example, WholeStory) {
+  State one = withFreeLock(), two = one, three = one;
+  for (const raftpb::Entry& entry : wholeLog()) {
+    say(entry.index, ": ", resultOf(applyEntry(one, entry)->outcome));
+    (void)applyEntry(two, entry, noClient);
+    (void)applyEntry(three, entry, noClient);
+  }
+  for (const raftpb::Entry& entry : wholeLog()) (void)applyEntry(three, entry, noClient);
+
+  for (const State& member : {one, two, three}) {
+    say(keys(member), ", revision ", member.kv.currentRev(), ", hash ",
+        *member.kv.hashByRev());
+  }
+  EXPECT_EQ(*two.kv.hashByRev(), *one.kv.hashByRev());
+  EXPECT_EQ(*three.kv.hashByRev(), *one.kv.hashByRev());
 }
 
 }  // namespace
