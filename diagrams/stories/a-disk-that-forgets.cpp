@@ -1,0 +1,152 @@
+// The story of the chapter "fsync and crash consistency: a disk that forgets". The
+// expectations are the claims of its text.
+#include <gtest/gtest.h>
+
+#include <array>
+#include <set>
+
+#include "fs/memory_disk.hpp"
+#include "fs/replace.hpp"
+#include "story.hpp"
+
+namespace story {
+namespace {
+
+using fs::MemoryDisk;
+using Contents = std::set<std::string>;
+
+std::string threeSectors(char letter) {
+  return std::string(3 * fs::kSector, letter);
+}
+
+MemoryDisk withOldFile() {
+  MemoryDisk disk;
+  const fs::FilePtr file = *disk.create("state");
+  EXPECT_FALSE(file->write(0, threeSectors('a')));
+  EXPECT_FALSE(file->sync());
+  EXPECT_FALSE(disk.sync());
+  return disk;
+}
+
+// Returns one letter for each sector, and 0 for a sector of zeros.
+std::string letters(const std::string& bytes) {
+  std::string found;
+  for (std::size_t at = 0; at < bytes.size(); at += fs::kSector) {
+    found += bytes[at] == '\0' ? '0' : bytes[at];
+  }
+  return found.empty() ? "(empty)" : found;
+}
+
+std::string stateOn(MemoryDisk& disk) {
+  const fs::FilePtr file = *disk.open("state");
+  return letters(*file->read(0, *file->size()));
+}
+
+std::string joined(const Contents& contents) {
+  std::string line;
+  for (const std::string& each : contents) line += (line.empty() ? "" : " ") + each;
+  return line;
+}
+
+Contents afterPowerCut(const MemoryDisk& disk) {
+  Contents found;
+  disk.powerCuts([&](MemoryDisk& after) { found.insert(stateOn(after)); });
+  return found;
+}
+
+Contents cutPowerDuring(MemoryDisk& disk, const std::function<void()>& work) {
+  Contents found = afterPowerCut(disk);
+  disk.afterEachChange([&] { found.merge(afterPowerCut(disk)); });
+  work();
+  disk.afterEachChange([] {});
+  return found;
+}
+
+Row sectors(const std::string& label, const std::string& content,
+            const std::string& look = "") {
+  Row row{.label = label, .from = 0};
+  for (const char letter : content) {
+    row.cells.push_back({.text = std::string(1, letter), .look = look});
+  }
+  return row;
+}
+
+TEST(Pictures, Written) {
+  MemoryDisk disk = withOldFile();
+  EXPECT_FALSE((*disk.open("state"))->write(0, threeSectors('b')));
+  const auto& inode = *disk.names_.back().at("state");
+  Story(0, 2, "sector")
+      .draw("written", {sectors("in memory", letters(inode.now)),
+                        sectors("on the disk", letters(inode.stays), "filled"),
+                        sectors("after a power cut", "???", "absent")});
+}
+
+TEST(Example, Replace) {
+  MemoryDisk disk = withOldFile();
+  const Contents during = cutPowerDuring(
+      disk, [&] { EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b'))); });
+  say("power cut during the call:");
+  say("  ", joined(during));
+  EXPECT_EQ(during, (Contents{"aaa", "bbb"})) << "the file must be all old or all new";
+}
+
+TEST(Example, Returned) {
+  MemoryDisk disk = withOldFile();
+  EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b')));
+  say("the program reads:      ", stateOn(disk));
+  say("after a power cut, now: ", joined(afterPowerCut(disk)));
+  EXPECT_EQ(afterPowerCut(disk), Contents{"bbb"}) << "a reported success must be durable";
+}
+
+TEST(Example, Overwrite) {
+  MemoryDisk disk = withOldFile();
+  const fs::FilePtr file = *disk.open("state");
+  const Contents during = cutPowerDuring(disk, [&] {
+    EXPECT_FALSE(file->write(0, threeSectors('b')));
+    EXPECT_FALSE(file->sync());
+  });
+  say("overwriting can leave: ", joined(during));
+  EXPECT_EQ(during.size(), 8U) << "each of the three sectors can be old or new";
+}
+
+TEST(Example, FailedSync) {
+  MemoryDisk disk = withOldFile();
+  {
+    const fs::FilePtr file = *disk.open("state");
+    EXPECT_FALSE(file->write(0, threeSectors('b')));
+    disk.failNextSync();
+    for (const char* which : {"first sync:        ", "second sync:       "}) {
+      const base::Error error = file->sync();
+      say(which, error ? "I/O error" : "success");
+    }
+  }
+  say("the program reads: ", stateOn(disk));
+  say("after a power cut: ", joined(afterPowerCut(disk)));
+  EXPECT_EQ(afterPowerCut(disk), Contents{"aaa"}) << "a failed sync loses its writes";
+}
+
+constexpr std::array kChanges{
+    "create state.tmp:   ", "set its length:     ", "write sector 0:     ",
+    "write sector 1:     ", "write sector 2:     ", "sync the file:      ",
+    "rename:             ", "sync the directory: "};
+
+TEST(Example, WholeStory) {
+  MemoryDisk disk = withOldFile();  // state holds aaa
+  Contents repeated;
+  std::size_t change = 0;
+  disk.afterEachChange([&] {
+    Contents found;
+    const std::size_t states = disk.powerCuts([&](MemoryDisk& rebooted) {
+      found.insert(stateOn(rebooted));
+      EXPECT_FALSE(fs::replaceFile(rebooted, "state", threeSectors('b')));
+      repeated.merge(afterPowerCut(rebooted));
+    });
+    say(kChanges.at(change++), joined(found), " (crash states: ", states, ")");
+  });
+  EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b')));
+  say("after a reboot and a second call: ", joined(repeated));
+  EXPECT_EQ(repeated, Contents{"bbb"}) << "a call must succeed on every crash state";
+}
+
+}  // namespace
+}  // namespace story
