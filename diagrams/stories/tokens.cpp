@@ -1,0 +1,119 @@
+// The example of the chapter tokens: ann logs in, in entry 42. Each member has the real
+// state machine and table of simple tokens. The class Tokens needs OpenSSL, so the runs
+// connect the two themselves, and compare the rules that the chapter discusses.
+#include <gtest/gtest.h>
+
+#include "apply/users_test.hpp"
+#include "etcdserver/tokens/simple_tokens.hpp"
+#include "story.hpp"
+
+namespace story {
+namespace {
+
+namespace pb = etcdserverpb;
+using apply::test::manageAs;
+using namespace std::chrono_literals;
+
+const pb::InternalAuthenticateRequest kLogin{.name = "ann", .simpleToken = "kQzX"};
+const pb::AuthUserChangePasswordRequest kNewPassword{"ann", "", "bmV3"};
+
+enum class Rule { DeleteAtChange, CompareAtUse };
+
+struct Member {
+  explicit Member(Index applied, Rule rule = Rule::CompareAtUse) : rule(rule) {
+    apply(pb::AuthUserAddRequest{.name = "root", .hashedPassword = "cm9vdA=="});
+    apply(pb::AuthUserGrantRoleRequest{"root", "root"});
+    apply(pb::AuthUserAddRequest{.name = "ann", .hashedPassword = "b2xk"});
+    apply(pb::AuthEnableRequest());
+    state.consistentIndex = std::min<Index>(applied, 41);
+    if (applied >= 42) apply(kLogin);
+    if (applied >= 43) apply(kNewPassword);
+  }
+
+  void apply(const pb::AuthRequest& request) {
+    const apply::Outcome outcome = manageAs(state, "root", request);
+    EXPECT_FALSE(outcome.refusal);
+    if (!outcome.authEvent) return;
+    const auth::Event& event = *outcome.authEvent;
+    if (event.kind == auth::Event::Kind::Authenticated) {
+      table.add(event.simpleToken, {event.username, hash()}, 0s);
+    } else if (rule == Rule::DeleteAtChange) {
+      table.clear();  // ann has the only token
+    }
+  }
+
+  std::string hash() const { return *state.auth->passwordHash("ann"); }
+
+  bool accepts() {
+    const etcdserver::TokenOwner* owner = table.use("kQzX", 1s);
+    return owner && (rule == Rule::DeleteAtChange || owner->passwordHash == hash());
+  }
+  const char* result() { return accepts() ? "accepts the token" : "rejects the token"; }
+
+  Rule rule;
+  apply::State state;
+  etcdserver::SimpleTokenTable table{300s};
+};
+
+TEST(Diagrams, ThreeMembers) {
+  std::vector<Row> rows;
+  for (const int id : {1, 2, 3}) {
+    const Member member(44 - id);
+    Row row{.label = text("member ", id), .from = 41};
+    for (const char* entry : {"a put", "login", "new password"}) {
+      const bool isApplied = row.from + row.cells.size() <= member.state.consistentIndex;
+      row.cells.push_back({.text = entry, .look = isApplied ? "filled" : ""});
+    }
+    rows.push_back(row);
+  }
+  Story(41, 43).draw("members", rows,
+                     {.legend = {{.text = "applied", .look = "filled"}}});
+}
+
+TEST(Example, SlowHash) {
+  Member member(40);
+  const std::string checked = member.hash();
+  say("member 1 starts to check the old password");
+  member.apply(kNewPassword);
+  say("entry ", member.state.consistentIndex, ": ann's password is replaced");
+  say("the old password matches the hash that member 1 read");
+  member.apply(kLogin);
+  say("entry ", member.state.consistentIndex, ": ann logs in");
+  say("member 1 ", member.result());
+  EXPECT_TRUE(member.accepts());
+  EXPECT_NE(member.hash(), checked);
+}
+
+TEST(Example, Lagging) {
+  Member member(41);
+  const Index index = etcdserver::parseSimpleToken("kQzX.41")->index;
+  EXPECT_EQ(member.state.consistentIndex, index);
+  say("member 3 has applied entry ", index, ", and ", member.result());
+  EXPECT_FALSE(member.accepts());
+  member.apply(kLogin);
+  say("member 3 has applied entry ", member.state.consistentIndex, ", and ",
+      member.result());
+  EXPECT_TRUE(member.accepts());
+}
+
+// Returns whether member 3 accepts the token after a snapshot with the new password.
+bool survivesSnapshot(Rule rule) {
+  Member first(43, rule);
+  Member third(42, rule);
+  third.state = first.state;
+  say("member 1 applies entry 43, and ", first.result());
+  say("member 3 loads a snapshot at entry 43, and ", third.result());
+  EXPECT_FALSE(first.accepts());
+  return third.accepts();
+}
+
+TEST(Example, DeleteAtChange) {
+  EXPECT_TRUE(survivesSnapshot(Rule::DeleteAtChange));
+}
+
+TEST(Example, CompareAtUse) {
+  EXPECT_FALSE(survivesSnapshot(Rule::CompareAtUse));
+}
+
+}  // namespace
+}  // namespace story
