@@ -189,7 +189,7 @@ TEST(Story, Diverged) {
     rows.push_back({.title = isAsked ? "Member 1" : "Members 2 and 3",
                     .label = "log",
                     .from = kFirst,
-                    .cells = {{"put"}, {"transaction"}},
+                    .cells = {{"put"}, {"Txn"}},
                     .isEvent = true});
     rows.push_back(
         {.label = "key: lock",
