@@ -128,5 +128,72 @@ TEST(Story, Compaction) {
   EXPECT_EQ(view.range({"t"}, 2499)->at(0).value, "old");
 }
 
+/// Describes what a read of all keys finds.
+std::string read(const Store& store) {
+  const auto t = *store.range({"t"});
+  return text(store.range(kAll)->size(), " keys, t ",
+              t.empty() ? "is missing" : text("= ", t.front().value.view()));
+}
+
+constexpr int kMaxSlices = 6;
+
+TEST(Example, SharedIndex) {
+  Store store = filledStore();
+  const Store view = store;
+  store.put("t", "new");
+  say("R, after W's put:        ", read(view));
+  EXPECT_FALSE(store.compact(2500));
+  store.compactSlice();
+  say("R, after the compaction: ", read(view));
+  EXPECT_EQ(read(view), "1200 keys, t = old");
+}
+
+TEST(Example, Slices) {
+  Store store = filledStore();
+  store.put("t", "new");
+  EXPECT_FALSE(store.compact(2500));
+  bool hasMore = true;
+  for (int slice = 1; hasMore && slice <= kMaxSlices; ++slice) {
+    hasMore = store.compactSlice();
+    say("slice ", slice, ": ", store.size(), " records, ",
+        hasMore ? "unfinished" : "finished");
+  }
+  EXPECT_FALSE(hasMore);
+}
+
+TEST(Example, Order) {
+  Store store;
+  store.put("t", "old");
+  store.deleteRange({"t"});
+  store.put("u", "new");
+  for (const bool isTombstone : {true, false}) {
+    mvcc::Bucket saved = store.bucket();
+    saved.erase({{.revision = {isTombstone ? 3 : 2}, .isTombstone = isTombstone}});
+    const Store restarted(saved, 4);
+    const auto t = *restarted.range({"t"});
+    say(isTombstone ? "tombstone" : "put", " removed first; after a restart, t ",
+        t.empty() ? "is deleted" : text("= ", t.front().value.view()));
+    EXPECT_EQ(t.empty(), !isTombstone);
+  }
+}
+
+TEST(Example, WholeStory) {
+  Store store = filledStore();
+  const Store view = store;  // R begins to read
+  store.put("t", "new");
+  (void)store.compact(2500);
+  say("a new read at 2499: ", store.range(kAll, 2499).error().message());
+
+  for (int slice = 1; slice <= 3; ++slice) {
+    store.compactSlice();
+    const std::int64_t revision = store.put("t", "newer");
+    say("slice ", slice, ", then W's put at ", revision, ": ", store.size(), " records");
+  }
+  say("the store: ", read(store));
+  say("R's view:  ", read(view));
+  EXPECT_FALSE(store.isCompacting());
+  EXPECT_EQ(read(view), "1200 keys, t = old");
+}
+
 }  // namespace
 }  // namespace story
