@@ -1,0 +1,160 @@
+// The story of the chapter on the database file: three puts of one key, a save after the
+// second put, and a crash after the third.
+#include <gtest/gtest.h>
+
+#include "apply/requests_test.hpp"
+#include "backend/backend.hpp"
+#include "bolt/memory_file.hpp"
+#include "bolt/writer.hpp"
+#include "fs/memory_disk.hpp"
+#include "snap/state_file.hpp"
+#include "story.hpp"
+
+namespace story {
+namespace {
+
+using apply::test::entryOf, apply::test::putOf;
+using backend::Backend, bolt::kPageSize, bolt::MemoryFile;
+
+const std::vector<raftpb::Entry> kLog{entryOf(1, putOf("colour", "blue")),
+                                      entryOf(2, putOf("colour", "red")),
+                                      entryOf(3, putOf("colour", "green"))};
+
+std::string describe(Backend& member) {
+  return member.read([](const apply::State& state) {
+    return text("colour = ", state.kv.range({"colour"})->at(0).value.view(),
+                ", revision ", state.kv.currentRev(), ", index ", state.consistentIndex);
+  });
+}
+
+/// Describes the state that a member loads from `file`, or the error.
+std::string describe(const fs::File& file) {
+  Backend member;
+  const base::Error error = member.restoreFile(file);
+  return error ? error.message() : describe(member);
+}
+
+/// Returns the state after the first `count` entries.
+backend::Database databaseAfter(std::size_t count) {
+  Backend member;
+  for (std::size_t i = 0; i < count; ++i) member.apply(kLog[i]);
+  return member.database();
+}
+
+MemoryFile fileOf(const backend::Database& database) {
+  MemoryFile file;
+  EXPECT_FALSE(backend::save(database, file));
+  return file;
+}
+
+Row storeRow(const std::string& label, const backend::Database& database) {
+  Row row{.label = label};
+  for (const auto& [at, kv] : database.keys) row.cells.push_back({text(kv.value.view())});
+  return row;
+}
+
+TEST(Story, LostPut) {
+  Backend member;
+  EXPECT_FALSE(
+      member.restoreFile(fileOf({databaseAfter(2).keys, databaseAfter(3).buckets})));
+  for (const raftpb::Entry& entry : kLog) member.apply(entry);
+  Row after = storeRow("store after the restart", member.database());
+  EXPECT_EQ(after.cells.size(), 2);
+  after.cells.push_back({.text = "lost", .look = "bad"});
+  Story(1, 3, "entry")
+      .draw("lost", {storeRow("WAL", databaseAfter(3)),
+                     storeRow("store before the crash", databaseAfter(3)), after});
+}
+
+// Our writer never updates a file, so this run imitates bbolt's commit of entry 3: a new
+// root on page 4, and a new meta page 0 that points to it.
+TEST(Example, Commit) {
+  const MemoryFile old = fileOf(databaseAfter(2));
+  EXPECT_EQ(old.bytes.size(), 4 * kPageSize);
+  std::string root = fileOf(databaseAfter(3)).bytes.substr(3 * kPageSize);
+  root.replace(0, sizeof(bolt::PageId), bolt::bytesOf(bolt::PageId{4}));
+  auto meta = *bolt::structAt<bolt::Meta>(old.bytes, sizeof(bolt::Page));
+  meta.root.root = 4;
+  meta.pages = 5;
+  meta.txid = 2;
+  meta.checksum = bolt::checksumOf(meta);
+
+  const char* const names[] = {
+      "neither:   ", "tree page: ", "meta page: ", "both:      "};
+  for (int written = 0; written < 4; ++written) {
+    MemoryFile file(old.bytes + std::string(kPageSize, '\0'));
+    if (written & 1) (void)file.write(4 * kPageSize, root);
+    if (written & 2) (void)file.write(sizeof(bolt::Page), bolt::bytesOf(meta));
+    say(names[written], describe(file));
+    EXPECT_EQ(static_cast<bool>(Backend().restoreFile(file)), written == 2);
+  }
+}
+
+TEST(Example, Save) {
+  Backend member;
+  member.apply(kLog[0]);
+  member.apply(kLog[1]);
+  const snap::WriteState write = member.saveFile();
+  member.apply(kLog[2]);
+  MemoryFile file;
+  EXPECT_FALSE(write(file));
+  say("before the crash: ", describe(member));
+  say("the file:         ", describe(file));
+
+  Backend restarted;
+  EXPECT_FALSE(restarted.restoreFile(file));
+  restarted.apply(kLog[2]);
+  say("after the replay: ", describe(restarted));
+  EXPECT_EQ(describe(restarted), describe(member));
+}
+
+void flipBit(fs::File& file) {
+  const std::size_t at = file.read(0, 4 * kPageSize)->find("red");
+  EXPECT_FALSE(file.write(at, "rad"));
+}
+
+TEST(Example, FlippedBit) {
+  MemoryFile file = fileOf(databaseAfter(2));
+  flipBit(file);
+  say("loaded: ", describe(file));
+  EXPECT_EQ(describe(file), "colour = rad, revision 3, index 2");
+}
+
+TEST(Example, Checksum) {
+  fs::MemoryDisk disk;
+  const auto write = [](fs::File& file) { return backend::save(databaseAfter(2), file); };
+  EXPECT_FALSE(snap::saveState(disk, {.index = 2, .term = 1}, write));
+  const std::string name = disk.names()->at(0);
+  const std::string snapshot = name.substr(0, name.size() - snap::kBeside.size());
+  std::string sum;
+  EXPECT_FALSE(snap::addSumOfState(disk, snapshot, sum));
+  EXPECT_FALSE(snap::checkState(disk, snapshot, sum));
+  flipBit(**disk.open(name));
+  const base::Error error = snap::checkState(disk, snapshot, sum);
+  say("not loaded: ", error.message());
+  EXPECT_EQ(error, snap::Errc::CrcMismatch);
+}
+
+TEST(Example, WholeStory) {
+  MemoryFile file;
+  {
+    Backend member;
+    member.apply(kLog[0]);
+    member.apply(kLog[1]);
+    const snap::WriteState write = member.saveFile();
+    member.apply(kLog[2]);
+    (void)write(file);
+  }  // the crash
+
+  Backend member;
+  (void)member.restoreFile(file);
+  say("loaded:  ", describe(member));
+  for (const raftpb::Entry& entry : kLog) {
+    member.apply(entry);
+    say("entry ", entry.index, ": ", describe(member));
+  }
+  EXPECT_EQ(describe(member), "colour = green, revision 4, index 3");
+}
+
+}  // namespace
+}  // namespace story
