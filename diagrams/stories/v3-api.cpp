@@ -1,0 +1,260 @@
+// The example of the chapter v3-api: Ada and Bob put and get the key "owner" at three
+// members. One thread plays the turns of all the members' threads, including the workers
+// that serve the requests, so a run can pause any of them and delay any message.
+#include <gtest/gtest.h>
+
+#include "apply/apply.hpp"
+#include "etcdserver/rpc/checks.hpp"
+#include "etcdserver/rpc/rpctypes.hpp"
+#include "etcdserverpb/codec.hpp"
+#include "fs/memory_disk.hpp"
+#include "server/driver/driver.hpp"
+#include "story.hpp"
+
+namespace story {
+namespace {
+
+namespace pb = etcdserverpb;
+using etcdserver::Way;
+using raft::NodeId;
+using raftpb::Message;
+
+struct Store final : server::Application {
+  void apply(const raftpb::Entry& entry) override {
+    const auto result = apply::applyEntry(state, entry);
+    outcomes[result->id] = result->outcome;
+  }
+  std::string save() const override { return {}; }
+  void restore(std::string_view) override {}
+
+  std::string owner() const {
+    const auto found = state.kv.range({.key = "owner"});
+    if (found->empty()) return "no owner";
+    return text(found->front().value.view(), " (revision ", found->front().modRevision,
+                ")");
+  }
+
+  apply::State state;
+  std::map<std::uint64_t, apply::Outcome> outcomes;  // by request ID
+};
+
+struct Process {
+  fs::MemoryDisk disk;
+  server::Cluster cluster{2};
+  Store store;
+  server::State state{cluster, store};
+  std::optional<server::Member> member;
+  std::unique_ptr<server::Driver> driver;
+  std::optional<raft::RawNode> node;
+  bool isApplying = true;
+  bool isDiskHung = false;
+};
+
+pb::Request put(const char* name) {
+  return pb::PutRequest{.key = "owner", .value = name};
+}
+
+// The mod revision of a missing key is 0.
+pb::Request putIfUnowned(const char* name) {
+  return pb::TxnRequest{
+      .compare = {{.target = pb::CompareTarget::Mod, .key = "owner", .modRevision = 0}},
+      .success = {{pb::PutRequest{.key = "owner", .value = name}}}};
+}
+
+class Example : public testing::Test {
+ protected:
+  // Member 1 wins term 2, and its empty entry has index 9.
+  void SetUp() override {
+    Process first;
+    raftpb::Snapshot snapshot{.metadata = {.index = 8, .term = 1}};
+    for (const NodeId id : {1, 2, 3}) {
+      first.cluster.apply({.changes = {{raftpb::ConfChangeType::ConfChangeAddNode, id}}});
+      snapshot.metadata.confState.voters.push_back(id);
+    }
+    snapshot.data = first.state.save();
+    limits_.readsAside = true;
+    for (const NodeId id : {1, 2, 3}) start(id, snapshot);
+    EXPECT_FALSE(up_[1].node->campaign());
+    settle();
+  }
+
+  void start(NodeId id, const raftpb::Snapshot& snapshot) {
+    Process& own = up_[id];
+    EXPECT_FALSE(snap::DiskStorage::create(own.disk, text("member ", id), 4096)
+                     ->save({.term = 1, .commit = 8}, {}, snapshot));
+    own.member.emplace(*server::Member::open(own.disk, id, own.state, limits_));
+    const server::Driver::Hooks hooks{
+        .send = [this](const Message& m) { network_.push_back(m); },
+        .readIndex =
+            [&own](const base::Bytes& context) { own.node->readIndex(context); }};
+    own.driver =
+        *server::Driver::open(*own.member, own.cluster, own.state, limits_, hooks, {});
+    raft::Config config = own.member->config();
+    config.checkQuorum = config.preVote = true;  // as in Server
+    own.node.emplace(config);
+  }
+
+  void deliver(Message m) {
+    Process& to = up_[m.to];
+    if (!to.driver->intercept(m)) std::ignore = to.node->step(std::move(m));
+  }
+
+  // Runs until only the paused threads have work left.
+  void settle() {
+    for (bool isBusy = true; std::exchange(isBusy, false);) {
+      for (auto& [id, own] : up_) {
+        while (!own.isDiskHung && own.node->hasReady()) {
+          const raft::Ready rd = own.node->ready();
+          EXPECT_FALSE(own.driver->process(rd));
+          own.node->advance(rd);
+        }
+        while (own.isApplying && *own.driver->applier().runNext()) isBusy = true;
+      }
+      for (Message& m : std::exchange(network_, {})) {
+        isBusy = true;
+        if (isDelayed_(m)) {
+          delayed_.push_back(std::move(m));
+        } else {
+          deliver(std::move(m));
+        }
+      }
+    }
+  }
+
+  Index applied(NodeId id) { return up_[id].driver->applier().progress().applied; }
+
+  // A tick stands for 100 ms.
+  void tick(std::initializer_list<NodeId> members) {
+    for (const NodeId id : members) {
+      up_[id].node->raft_.setRandomizedElectionTimeout(id == 2 ? 12 : 18);
+      up_[id].node->tick();
+    }
+    settle();
+  }
+
+  // Returns the request ID.
+  std::uint64_t propose(NodeId id, const pb::Request& request) {
+    EXPECT_EQ(etcdserver::wayOf(request), Way::ByTheLog);
+    const pb::InternalRaftRequest entry{.header = pb::RequestHeader{.id = ++lastId_},
+                                        .request = request};
+    EXPECT_FALSE(up_[id].node->propose(pb::marshal(entry)));
+    settle();
+    return lastId_;
+  }
+
+  void write(const std::string& what, NodeId id, const pb::Request& request) {
+    const bool isApplied = up_[id].store.outcomes.contains(propose(id, request));
+    const grpc::Status timeout = etcdserver::statusOf(base::Errc::DeadlineExceeded);
+    say(what, " at member ", id, ": ", isApplied ? "OK" : timeout.message);
+  }
+
+  // Serves a Range without options, and says the result whenever there is one.
+  void get(const std::string& who, NodeId id) {
+    Process& own = up_[id];
+    const auto respond = [this, who, id, &own] {
+      results_[who] = own.store.owner();
+      say(who, "'s get at member ", id, ": ", results_[who]);
+    };
+    if (etcdserver::wayOf(pb::RangeRequest{.key = "owner"}) == Way::Serializable) {
+      return respond();
+    }
+    if (!own.driver->tryFastRead(respond)) {
+      own.driver->addRead(respond);
+      own.driver->startReads();
+    }
+    settle();
+    if (!results_.contains(who)) say(who, "'s get at member ", id, " waits");
+  }
+
+  // Returns the owner at the end.
+  std::string retryAfterARead(const pb::Request& request) {
+    isDelayed_ = [](const Message& m) { return m.type == raftpb::MessageType::MsgProp; };
+    write("Ada's write", 3, request);
+    get("Ada", 1);
+    write("Ada's retry", 1, request);
+    write("Bob's put", 1, put("Bob"));
+    get("Bob", 1);
+    say("member 3's proposal reaches the leader, and is applied");
+    deliver(delayed_.at(0));
+    settle();
+    get("Bob", 1);
+    return results_["Bob"];
+  }
+
+  // Bob reads at every tick, for at most a minute. Returns the leader at the end.
+  NodeId hangDisk(bool suspendsReads) {
+    up_[1].isDiskHung = true;
+    const std::uint64_t request = propose(1, put("Ada"));
+    say("member 1's fsync of Ada's put hangs");
+    int ticks = 0;
+    int reads = 0;
+    for (; ticks < 600 && up_[3].driver->lead() != 2; ++ticks) {
+      if (suspendsReads && ticks == 10) {
+        up_[1].driver->suspendFastReads();
+        say("after 1 s: member 1 closes its confirmer");
+      }
+      up_[1].driver->tryFastRead([&reads] { ++reads; });
+      tick({2, 3});
+    }
+    const NodeId leader = up_[3].driver->lead();
+    say("after ", ticks / 10, ".", ticks % 10, " s: ", reads, " gets served, and member ",
+        leader, " leads");
+    EXPECT_FALSE(up_[1].store.outcomes.contains(request));
+    write("a new put", 3, put("Ada"));
+    return leader;
+  }
+
+  server::Limits limits_;
+  std::map<NodeId, Process> up_;
+  std::vector<Message> network_, delayed_;
+  std::function<bool(const Message&)> isDelayed_ = [](const Message&) { return false; };
+  std::map<std::string, std::string> results_;  // of each client's last get
+  std::uint64_t lastId_ = 0;
+};
+
+TEST_F(Example, LaggingMember) {
+  up_[3].isApplying = false;
+  write("Ada's put", 1, put("Ada"));
+  say("applied: entry ", applied(1), " at member 1, entry ", applied(3), " at member 3");
+  get("Bob", 3);
+  say("member 3 applies entry 10");
+  up_[3].isApplying = true;
+  settle();
+  EXPECT_EQ(applied(3), 10U);
+  EXPECT_EQ(results_["Bob"], "Ada (revision 2)") << "a get must see an acknowledged put";
+}
+
+TEST_F(Example, ReadAndRetry) {
+  EXPECT_EQ(retryAfterARead(put("Ada")), "Ada (revision 4)");
+}
+
+TEST_F(Example, GuardedRetry) {
+  EXPECT_EQ(retryAfterARead(putIfUnowned("Ada")), "Bob (revision 3)");
+}
+
+TEST_F(Example, LateAcknowledgement) {
+  isDelayed_ = [](const Message& m) { return m.to == 1; };
+  get("Carol", 1);
+  const Message acknowledgement = delayed_.at(0);
+  isDelayed_ = [](const Message& m) { return m.to == 1 || m.from == 1; };
+  for (int i = 0; i < 12; ++i) tick({2, 3});
+  say("member 1 is partitioned, and member ", up_[3].driver->lead(), " becomes leader");
+  write("Ada's put", 2, put("Ada"));
+  get("Bob", 1);
+  say("member 1 receives the acknowledgement of Carol's heartbeat");
+  deliver(acknowledgement);
+  settle();
+  EXPECT_TRUE(results_.contains("Carol"));
+  EXPECT_FALSE(results_.contains("Bob")) << "a get must not miss an acknowledged put";
+}
+
+TEST_F(Example, HungDisk) {
+  EXPECT_EQ(hangDisk(false), 1U);
+}
+
+TEST_F(Example, HungDiskWithDeadline) {
+  EXPECT_EQ(hangDisk(true), 2U);
+}
+
+}  // namespace
+}  // namespace story
