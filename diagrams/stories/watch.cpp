@@ -3,6 +3,7 @@
 #include <gtest/gtest.h>
 
 #include "story.hpp"
+#include "watch/events.hpp"
 #include "watch/watchable_store.hpp"
 
 namespace story {
@@ -17,12 +18,6 @@ const Line kBehind{
     .file = "code/watch/watchable_store.cpp",
     .text = "if (each->minRev <= kv.currentRev()) fallBehind",
     .show = "isOneMore = {isOneMore}, next = {next}, each->minRev = {each->minRev}"};
-const Line kCompacted{
-    .name = "compacted",
-    .file = "code/watch/watchable_store.cpp",
-    .text = "if (each->minRev < kv.compactRev())",
-    .show = "each->minRev = {each->minRev}, kv.compactRev() = {kv.compactRev()}",
-    .before = true};
 const Line kAdvance{.name = "advance",
                     .file = "code/watch/watchable_store.cpp",
                     .text = "each->minRev = std::max(each->minRev, next)",
@@ -95,10 +90,8 @@ std::vector<Row> rowsOf(Member& member) {
 
 void write(Story& story, Member& member) {
   EXPECT_EQ(member.minRev(kBob), 2);
-  story.startFrom(rowsOf(member));
   member.put("blue");
   EXPECT_EQ(member.minRev(kBob), 3);
-  story.draw("tell", rowsOf(member));
   member.send(kAda);
   member.put("red");
   member.send(kAda);
@@ -116,17 +109,31 @@ void write(Story& story, Member& member) {
   EXPECT_EQ(member.watchable.census().unsynced, 2);
 }
 
+/// Draws what the clients have after the four writes, without the watchers' state.
+void puzzle(Story& story, Member& member) {
+  std::vector<Row> rows = rowsOf(member);
+  rows[0].label = "color";
+  for (Row& row : rows) {
+    row.below.clear();
+    row.note.clear();
+    for (Cell& cell : row.cells) {
+      if (cell.text == "outbox") cell.text = "queued";
+    }
+    row.cells.resize(4, {.text = "?", .look = "absent"});
+  }
+  story.startFrom({});
+  story.draw("puzzle", rows);
+}
+
 void catchUp(Story& story, Member& member) {
-  story.startFrom(rowsOf(member));
   member.send(kBob);
   values(kAdvance, "Bob's first slice");
   EXPECT_EQ(member.sent[kBob], (Revisions{2, 3}));
   EXPECT_EQ(member.minRev(kBob), 4);
-  story.draw("slice", rowsOf(member));
+  story.startFrom(rowsOf(member));
 
   // The diagram shows the middle of takeSlice, before the outbox is emptied.
   EXPECT_FALSE(member.watchable.catchUp(member.kv, member.stream(kBob)));
-  values(kCompacted, "Bob");
   values(kAdvance, "Bob's second slice");
   story.draw("catch-up", rowsOf(member),
              {.guides = {{.from = 4, .to = 5, .text = "read for Bob", .rows = {1, 1}}}});
@@ -143,7 +150,6 @@ void cancel(Story& story, Member& member) {
              {.legend = {{.text = "compacted", .look = "absent"}}});
   EXPECT_FALSE(member.stream(kCy).outbox.hasRoom());
   const pb::WatchResponse last = member.send(kCy).back();
-  values(kCompacted, "Cy, in step 7");
   EXPECT_EQ(member.sent[kCy], (Revisions{2, 3}));
   EXPECT_TRUE(last.canceled);
   EXPECT_EQ(last.compactRevision, 5);
@@ -153,8 +159,161 @@ TEST(Story, Watch) {
   Story story(kFirst, kLast, "revision");
   Member member;
   write(story, member);
+  puzzle(story, member);
   catchUp(story, member);
   cancel(story, member);
+}
+
+/// A client that keeps a cache of the keys that it watches.
+struct Client {
+  const char* name;
+  StreamId id;
+  std::string received = {};
+  std::map<std::string, std::string> cache = {};
+  std::int64_t resumeAt = 0;
+  bool isCancelled = false;
+};
+
+/// A member whose three clients watch `keys`. Only Ada reads after every write.
+struct Watched {
+  explicit Watched(pb::WatchCreateRequest keys = {"color"}) : request(std::move(keys)) {
+    for (Client* each : {&ada, &bob, &cy}) connect(*each);
+  }
+
+  void connect(Client& client) {
+    request.startRevision = client.resumeAt;
+    watchable.open(client.id, {.room = 150});
+    watchable.ask(kv, client.id, {request});
+    if (client.resumeAt == 0) read(client);
+  }
+
+  void reconnect(Client& client) {
+    watchable.close(client.id);
+    client.received += text(" [resumes at ", client.resumeAt, "]");
+    connect(client);
+  }
+
+  /// Reads until the member has no more to send. Returns the number of slices.
+  int read(Client& client) {
+    int slices = 0;
+    do {
+      for (const auto& response : watchable.take(kv, client.id))
+        receive(client, response);
+    } while (++slices < 100 && watchable.isBehind(client.id));
+    return slices;
+  }
+
+  static void receive(Client& client, const pb::WatchResponse& response) {
+    if (response.canceled) {
+      client.received +=
+          text(" [cancelled: compacted at ", response.compactRevision, "]");
+      client.isCancelled = true;
+    } else if (response.events.empty() && !response.created) {
+      client.received += text(" [progress ", response.header.revision, "]");
+      client.resumeAt = response.header.revision + 1;
+    }
+    for (const pb::Event& event : response.events) {
+      client.received += text(" ", event.kv.modRevision);
+      client.cache[event.kv.key] = event.kv.value.view();
+      if (event.type == pb::EventType::Delete) client.cache.erase(event.kv.key);
+      client.resumeAt = event.kv.modRevision + 1;
+    }
+  }
+
+  void write(const std::function<void()>& change) {
+    kv.together(change);
+    watchable.notify(kv);
+    read(ada);
+  }
+  void put(const char* key, const char* value) {
+    write([&] { kv.put(key, value); });
+  }
+  void putFourColors() {
+    for (const char* each : {"blue", "red", "pink", "gold"}) put("color", each);
+  }
+  void putOtherKeyUpTo(std::int64_t revision) {
+    while (kv.currentRev() < revision) put("size", "big");
+  }
+
+  /// Lets the client read, and compares its cache with the store.
+  void report(Client& client) {
+    read(client);
+    if (client.isCancelled) return say(client.name, " receives", client.received);
+    std::map<std::string, std::string> truth;
+    const auto stored = kv.range({request.key, request.rangeEnd});
+    for (const auto& each : *stored) truth[each.key] = each.value.view();
+    std::string cache = client.cache.empty() ? " empty" : "";
+    for (const auto& [key, value] : client.cache) cache += text(" ", key, "=", value);
+    say(client.name, " receives", client.received, "; cache:", cache,
+        client.cache == truth ? "" : "  WRONG");
+    EXPECT_EQ(client.cache, truth);
+  }
+
+  pb::WatchCreateRequest request;
+  mvcc::Store kv;
+  watch::WatchableStore watchable;
+  Client ada{"Ada", kAda}, bob{"Bob", kBob}, cy{"Cy", kCy};
+};
+
+TEST(Example, FourColors) {
+  Watched run;
+  run.putFourColors();
+  run.report(run.ada);
+  run.report(run.bob);
+}
+
+TEST(Example, TwoKeys) {
+  Watched run({.key = "a", .rangeEnd = "z"});
+  run.put("color", "blue");
+  run.write([&] {
+    run.kv.put("color", "red");
+    run.kv.put("size", "big");
+  });
+  run.report(run.ada);
+  run.report(run.bob);
+}
+
+TEST(Example, Deletion) {
+  Watched run;
+  run.put("color", "blue");
+  run.put("color", "red");
+  run.write([&] { run.kv.deleteRange({"color"}); });
+  run.put("size", "big");
+  run.report(run.ada);
+  run.report(run.bob);
+  EXPECT_FALSE(run.kv.compact(5));
+  run.report(run.cy);
+  EXPECT_TRUE(run.cy.isCancelled);
+}
+
+TEST(Example, LongAbsence) {
+  Watched run;
+  run.putFourColors();
+  run.watchable.close(kCy);
+  run.putOtherKeyUpTo(5005);
+  run.cy.resumeAt = 6;
+  run.connect(run.cy);
+  const int calls = run.read(run.cy);
+  say("Cy resumes at 6, with the store at ", run.kv.currentRev());
+  say("calls of catchUp: ", calls, "; records read per call: ", 5000 / calls);
+  EXPECT_EQ(calls, 5);
+}
+
+TEST(Example, QuietKey) {
+  Watched run;
+  run.putFourColors();
+  run.read(run.bob);
+  run.putOtherKeyUpTo(900);
+  run.watchable.ask(run.kv, kBob, {pb::WatchProgressRequest{}});
+  run.read(run.bob);
+  EXPECT_FALSE(run.kv.compact(500));
+  for (Client* each : {&run.ada, &run.bob}) {
+    each->received.erase(0, std::string(" 2 3 4").size());
+    run.reconnect(*each);
+    run.report(*each);
+  }
+  EXPECT_TRUE(run.ada.isCancelled);
+  EXPECT_FALSE(run.bob.isCancelled);
 }
 
 }  // namespace
