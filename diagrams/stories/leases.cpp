@@ -40,6 +40,10 @@ std::string nameOf(const raftpb::Entry& entry) {
   return std::holds_alternative<pb::PutRequest>(request) ? "put" : "marker";
 }
 
+std::string seconds(Millis time) {
+  return text(time / 1000, ".", time % 1000 / 100, " s");
+}
+
 /// Three members and their rounds. Member 1 leads, and has granted the lease at second 0.
 struct Members : lease::Trio {
   Members() {
@@ -64,7 +68,8 @@ struct Members : lease::Trio {
     const Action action =
         rounds(id).begin({.keepAlives = keepAlives, .cutoff = now}, view(id, now));
     if (action != Action::Confirm) return action;
-    if (id == stuck)
+    ++confirmations;
+    if (id == stuck && !getsHeartbeatsThrough)
       return rounds(id).afterConfirm(false, view(id, now + kElectionTimeout));
     return rounds(id).afterConfirm(true, view(id, now));
   }
@@ -107,7 +112,38 @@ struct Members : lease::Trio {
 
   std::vector<Row> rows() { return {row(1), row(2)}; }
 
+  /// Sends Ada's keep-alive to a member, and prints her response.
+  void keepAlive(NodeId id, Millis now) {
+    std::string response = "rejected";
+    if (round(id, now, {kLease}) == Action::Answer) {
+      const bool exists = members.at(id).state.leases.contains(kLease);
+      if (exists) promised = now + 10'000;
+      response = exists ? text("renewed until ", seconds(promised)) : "lease not found";
+    }
+    say(seconds(now), ": keep-alive at member ", id, ": ", response);
+  }
+
+  /// Prints who holds the lock at a member, and checks the last promise to Ada.
+  void report(NodeId id, Millis now) {
+    const bool isEarly = !hasLock(id) && now < promised;
+    say(seconds(now), ": the lock is ", hasLock(id) ? "Ada's" : "free",
+        isEarly ? text(", ", seconds(promised - now), " EARLY") : "");
+    EXPECT_EQ(isEarly, expectsHarm);
+  }
+
+  /// Runs the leader's round every 100 ms until it revokes the lease.
+  void runUntilRevoked(NodeId id, Millis now) {
+    while (now < 60'000 && round(id, now) != Action::Propose) now += 100;
+    proposeDecision(id);
+    say(seconds(now), ": member ", id, " revokes the lease");
+    report(id, now);
+  }
+
   std::map<NodeId, lease::Rounds> allRounds;
+  Millis promised = 0;
+  int confirmations = 0;
+  bool getsHeartbeatsThrough = false;  ///< Only the stuck member's entries are delayed.
+  bool expectsHarm = false;
 };
 
 Members atSecond13() {
@@ -126,7 +162,7 @@ void expire(Story& story) {
   story.draw("renew", members.rows());
   members.changeLeader();
   EXPECT_EQ(members.expiry(2), 24'000);
-  story.draw("promote", members.rows());
+  story.startFrom(members.rows());
 
   EXPECT_EQ(members.rounds(2).begin({.cutoff = 23'800}, members.view(2, 24'100)),
             Action::Answer);
@@ -199,6 +235,75 @@ TEST(Story, Leases) {
   oldLeaderRevokes(story);
   oldLeaderRenews();
   retry(story);
+}
+
+/// Plays a rule that our server does not have: the new leader counts from the grant.
+TEST(Example, CountFromGrant) {
+  Members members;
+  members.expectsHarm = true;
+  members.keepAlive(1, 6'000);
+  members.changeLeader();
+  auto& second = members.members.at(2);
+  second.lessor.promote(second.state.leases, second.node->term(), 0);
+  say("13.0 s: member 2 leads, with the expiry time ", seconds(members.expiry(2)));
+  members.runUntilRevoked(2, 13'000);
+}
+
+TEST(Example, LateRevocation) {
+  Members members = atSecond13();
+  members.keepAlive(2, 15'000);
+  EXPECT_EQ(members.round(1, 17'000), Action::Propose);
+  members.resume();
+  auto& node = *members.members.at(1).node;
+  EXPECT_FALSE(node.campaign());
+  members.work();
+  EXPECT_EQ(node.lead(), 1U);
+  say("17.0 s: member 1 leads term ", node.term(), ", and proposes its decision of term ",
+      members.rounds(1).term());
+  members.proposeDecision(1);
+  members.report(2, 17'000);
+}
+
+TEST(Example, StaleRenewal) {
+  Members members = atSecond13();
+  members.keepAlive(1, 15'000);
+  members.runUntilRevoked(2, 15'000);
+}
+
+TEST(Example, BusySecond) {
+  Members members;
+  members.confirmations = 0;
+  for (Millis now = 1'000; now < 2'000; ++now) {
+    EXPECT_EQ(members.round(1, now, {kLease}), Action::Answer);
+  }
+  say("1000 rounds in one second: ", members.confirmations, " confirmations");
+  EXPECT_EQ(members.confirmations, 10);
+}
+
+TEST(Example, SlowRevocation) {
+  Members members = atSecond13();
+  members.resume();
+  EXPECT_EQ(members.round(2, 24'200), Action::Propose);
+  members.stuck = 2;
+  members.getsHeartbeatsThrough = true;
+  members.proposeDecision(2);
+  say("24.2 s: member 2 proposes the revocation");
+  const bool goesOn = members.rounds(2).afterPropose(false, members.view(2, 24'700)) ==
+                      Action::ProposeAgain;
+  say("24.7 s: not applied yet; the round ", goesOn ? "proposes a marker" : "ends");
+  if (goesOn) {
+    members.proposeDecision(2);
+  } else {
+    members.keepAlive(2, 24'700);
+  }
+  members.resume();
+  say("25.0 s: the revocation is applied");
+  if (goesOn) {
+    EXPECT_EQ(members.rounds(2).afterPropose(true, members.view(2, 25'000)),
+              Action::Answer);
+    members.keepAlive(2, 25'000);
+  }
+  members.report(2, 25'000);
 }
 
 }  // namespace
