@@ -22,12 +22,14 @@ class Example : public Drivers<Colour> {
 
   // Starts a read, as Server::run does. The client looks at the store when it may.
   void read(int client) {
-    driver(2).addRead([this, client] {
-      seen_[client] = application(2).value;
-      if (isTalkative_) say("client ", client, " reads ", seen_[client]);
-    });
+    driver(2).addRead([this, client] { look(client); });
     driver(2).startReads();
     settle();
+  }
+
+  void look(int client) {
+    seen_[client] = application(2).value;
+    if (isTalkative_) say("client ", client, " reads ", seen_[client]);
   }
 
   void writeBlue() {
@@ -66,6 +68,25 @@ class Example : public Drivers<Colour> {
   std::deque<Message> responses_;
   std::map<int, std::string> seen_;
 };
+
+// Client 2 waits for client 1's request. The mistake is the caller's, so this run expects
+// the harm.
+TEST_F(Example, SharedRequest) {
+  lags_ = true;
+  std::vector<int> sharing{1};
+  say("client 1 starts a read");
+  driver(2).addRead([&] {
+    for (const int client : sharing) look(client);
+  });
+  driver(2).startReads();
+  settle();
+  writeBlue();
+  say("client 2 starts a read");
+  sharing.push_back(2);
+  respond();
+  catchUp();
+  EXPECT_EQ(seen_[2], "red");
+}
 
 TEST_F(Example, SecondReader) {
   lags_ = true;
