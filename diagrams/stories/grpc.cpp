@@ -71,7 +71,7 @@ class Example : public testing::Test {
         say("I/O thread: sends the response of stream ", letter.exchange->stream);
       }
     }
-    say("I/O thread: sleeps; letters in the mailbox: ", mailbox_->letters_.size());
+    say("I/O thread: sleeps; responses in the queue: ", mailbox_->letters_.size());
   }
 
   const std::shared_ptr<grpc::Totals> totals_{new grpc::Totals{.limits = {}}};
