@@ -71,7 +71,7 @@ TEST(Diagrams, ThreeMembers) {
 }
 
 TEST(Example, SlowHash) {
-  Member member(40);
+  Member member(30);
   const std::string checked = member.hash();
   say("member 1 starts to check the old password");
   member.apply(kNewPassword);
