@@ -1,5 +1,5 @@
-// The story of the chapter on MVCC: six writes to two keys, Ann's reads at revision 5,
-// Ben's watch from revision 6, compactions and hashes.
+// The story of the chapter on MVCC: six writes to two keys, Ada's reads at revision 5,
+// Bob's watch from revision 6, compactions and hashes.
 #include <gtest/gtest.h>
 
 #include "base/crc32c.hpp"
@@ -225,19 +225,19 @@ TEST(Story, TwoPages) {
   }
   Row colour = barsRow("colour", store), size = barsRow("size", store);
   colour.cells[1].look = size.cells.back().look = "focus";
-  colour.above = {{.at = 5, .text = "Ann's page 1"}};
-  size.below = {{.at = 7, .text = "Ann's page 2"}};
+  colour.above = {{.at = 5, .text = "Ada's page 1"}};
+  size.below = {{.at = 7, .text = "Ada's page 2"}};
   Story(kFirst, kEnd - 1, "revision").draw("pages", {colour, size});
 }
 
 TEST(Example, Deletion) {
   Store store = storeAt(5);
   const std::string before = list(store, 5);
-  say("Ann reads at 5: ", before);
+  say("Ada reads at 5: ", before);
   store.deleteRange(kColour);
   say("colour is deleted at ", store.currentRev());
-  say("Ann reads at 6: ", list(store, 6));
-  say("Ann reads at 5: ", list(store, 5));
+  say("Ada reads at 6: ", list(store, 6));
+  say("Ada reads at 5: ", list(store, 5));
   EXPECT_EQ(list(store, 5), before);
 }
 
@@ -246,16 +246,16 @@ TEST(Example, Compaction) {
   const std::string before = list(store, 5);
   EXPECT_FALSE(store.compact(5));
   say("kept: ", records(store));
-  say("Ann reads at 5: ", list(store, 5));
+  say("Ada reads at 5: ", list(store, 5));
   EXPECT_EQ(list(store, 5), before);
   if (list(store, 5) == before) return;
   Story(kFirst, kEnd - 1, "revision")
       .draw(
           "bars", {barsRow("colour", store), barsRow("size", store)},
-          {.guides = {{.from = 5, .to = 5, .text = "Ann's read"}}, .legend = {kRemoved}});
+          {.guides = {{.from = 5, .to = 5, .text = "Ada's read"}}, .legend = {kRemoved}});
 }
 
-// The store has no watches yet, so Ben takes his events directly from the bucket.
+// The store has no watches yet, so Bob takes his events directly from the bucket.
 TEST(Example, Watch) {
   Store store = storeAt(7);
   std::map<std::string, std::string> cache;
@@ -271,7 +271,7 @@ TEST(Example, Watch) {
   }
   std::string cached;
   for (const auto& [key, value] : cache) cached += text(" ", key, "=", value);
-  say("Ben's cache:", cached);
+  say("Bob's cache:", cached);
   say("the store:   ", list(store, 0));
   EXPECT_EQ(cached, " " + list(store, 0));
 }
@@ -285,7 +285,7 @@ TEST(Example, Hashes) {
   const auto report = [&](const char* member, const Store& store) {
     const std::uint32_t hash = *store.hashByRev(6);
     say(member, store.size(), " records, hash ", hash,
-        hash == *done.hashByRev(6) ? "" : ", alarm");
+        hash == *done.hashByRev(6) ? "" : ", differs");
   };
   report("member 1: ", done);
   report("member 2: ", slow);
