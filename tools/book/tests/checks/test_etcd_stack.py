@@ -6,7 +6,6 @@ import pytest
 
 from book.checks import etcd_stack
 from book.common.paths import ROOT
-from bookext.routes import routes
 from weave import story
 from weave.pages import rst, terminal
 
@@ -56,11 +55,6 @@ def test_the_recipe_takes_the_dump_and_starts_no_debugger() -> None:
     script = etcd_stack.recipe()
     assert "pprof/goroutine" in script
     assert "dlv" not in script
-
-
-def test_eight_chapters_of_the_operators_route_reproduce_a_symptom() -> None:
-    route = next(route for route in routes(story.load()) if route.name == "operate")
-    assert sum(f"chapters/{slug}" in route.pages for slug in etcd_stack.symptoms()) >= 8
 
 
 def test_terminal_blocks_use_only_loopback_and_their_chapters_ports() -> None:

@@ -4,6 +4,7 @@ import re
 
 import pytest
 
+from book.checks import etcd_stack
 from book.exercises import model
 from bookext import glossary, guide, prerequisites, sidebar
 from bookext.front import ROMAN
@@ -21,6 +22,11 @@ def test_a_route_visits_existing_pages_once_and_chapters_in_order(route):
     assert FORK in route.pages[:-1]
     in_order = [f"chapters/{c.slug}" for c in STORY.chapters if f"chapters/{c.slug}" in route.pages]
     assert [page for page in route.pages if page.startswith("chapters/")] == in_order
+
+
+def test_eight_chapters_of_the_operators_route_reproduce_a_symptom():
+    route = next(route for route in routes(STORY) if route.name == "operate")
+    assert sum(f"chapters/{slug}" in route.pages for slug in etcd_stack.symptoms()) >= 8
 
 
 def test_learn_raft_skips_nothing_between_the_log_and_ready():
