@@ -17,7 +17,8 @@ STORY = story.load()
 
 def test_a_sharing_chapter_selects_the_check_of_its_stage() -> None:
     chosen = selection.by_name(registry.checks(), ["chapter-grpc"]).reasons
-    assert set(chosen) == {"stage-API", "outputs-grpc", "breaks-grpc", "exercises-grpc"}
+    own = {f"{kind}-grpc" for kind in ("outputs", "breaks", "exercises", "story")}
+    assert set(chosen) == {"stage-API", *own}
 
 
 def test_a_moved_exercise_keeps_its_id_and_counts_for_its_new_chapter() -> None:

@@ -134,7 +134,8 @@ def test_a_bug_must_be_caught_in_time_and_explained(change, problem):
 
 def test_two_bugs_of_one_test_are_distinct_and_run_all_tests(history):
     runs = listings.runs_of(history, history.story.chapter("write-ahead-log"))
-    one, other = [run for run in runs if "PowerCut" in run.get("bug", {}).get("test", "")]
+    bugs = [run for run in runs if "bug" in run and "attempt" not in run["bug"]]
+    one, other = [run for run in bugs if "PowerCut" in run["bug"]["test"]]
     assert one["bug"]["variant"] == other["bug"]["test"]  # the key of readers' stored edits
     assert one["bug"]["variant"] != other["bug"]["variant"]
     assert "filter" not in one
