@@ -76,7 +76,7 @@ export function draw(view, width) {
   const sector = (width - 2) / shared.sectors;
   const x = (offset) => 1 + (offset / shared.sectorBytes) * sector;
   const titles = [
-    _("Written by the member"),
+    _("Written by the node"),
     _("On the disk after the power cut"),
     _("Kept by recovery"),
   ];
@@ -142,7 +142,7 @@ export function sentence(view) {
         )
       : _("The log opens without an error and ends with entry {lastEntry}.", { lastEntry }),
     isSynced(view.state)
-      ? _("The member may have acknowledged every entry, and none is lost.")
-      : _("The member has acknowledged no entry of this save."),
+      ? _("The node may have acknowledged every entry, and none is lost.")
+      : _("The node has acknowledged no entry of this save."),
   );
 }
