@@ -14,7 +14,7 @@ from functools import cached_property
 from pathlib import Path, PurePosixPath
 
 from book.etcd_source import checkouts, go_tokens
-from book.etcd_source.source import MESSAGE_TYPE, NOT_PROGRAM, STRING, Source
+from book.etcd_source.source import MESSAGE_TYPE, METRIC, NOT_PROGRAM, STRING, Source
 from weave.etcd import facts, links, origins, releases
 
 MIN_OVERLAP = 0.5  # from here on, two functions may be versions of each other
@@ -24,7 +24,6 @@ FLAG = re.compile(
     r"(?:(?:\bfs|Flags\(\))\.(?:\w*Var|String|Bool)P?\("
     r'(?:[^"()]|\((?:[^()]|\([^()]*\))*\))*|FlagName += )"([a-z0-9-]+)"'
 )
-METRIC = re.compile(r'Namespace: +"(\w+)",\s+Subsystem: +"(\w+)",\s+Name: +"(\w+)",')
 
 
 @dataclass(frozen=True)

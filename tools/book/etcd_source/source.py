@@ -26,6 +26,7 @@ SEARCHED = (".go", ".proto", ".tla", ".txt")  # files in which a name may occur
 MESSAGE_TYPE = re.compile(r"\bMsg[A-Z]\w+")  # etcd formats it into a log line
 STRING = re.compile(r'"((?:[^"\\\n]|\\.)+)"')
 ERROR = re.compile(r'\b(Err\w+) += [\w.]+\(.*?"(.+)"')  # the declaration of an error variable
+METRIC = re.compile(r'Namespace: +"(\w+)",\s+Subsystem: +"(\w+)",\s+Name: +"(\w+)",')
 NOT_PROGRAM = re.compile(
     r"(_test|\.pb|\.gw)\.go$|(^|/)(mock\w*|testutils?|contrib|tests/framework)/"
 )
@@ -134,7 +135,9 @@ class Source:
         for repository in self.repositories.values():
             for path in repository.rglob("*"):
                 if path.suffix in SEARCHED and path.is_file():
-                    found.update(re.findall(r"\w+", f"{path.name} {_text(path)}"))
+                    text = _text(path)
+                    found.update(re.findall(r"\w+", f"{path.name} {text}"))
+                    found.update(map("_".join, METRIC.findall(text)))
         return found
 
     @cached_property

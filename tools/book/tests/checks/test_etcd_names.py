@@ -97,6 +97,14 @@ def test_false_facts_are_rejected(etcd, text, problem):
     assert problem in problems(etcd, text)[0]
 
 
+def test_a_metric_is_known_by_the_name_that_etcd_assembles(etcd, tmp_path):
+    (tmp_path / "metrics.go").write_text(
+        'Namespace: "etcd",\nSubsystem: "network",\nName:      "sends",\n'
+    )
+    for name, is_known in ("etcd_network_sends", True), ("etcd_server_sends", False):
+        assert (not etcd.problem(facts.Fact(("name", name), "a.rst", 1))) == is_known
+
+
 def test_the_message_of_a_symptom_must_be_at_its_link(etcd, tmp_path):
     (tmp_path / "chapters").mkdir()
     (tmp_path / "log.go").write_text(
