@@ -169,15 +169,19 @@ TEST(V3, LeaderWithoutAQuorumServesOnlySerializableReads) {
             (Status{Code::Unavailable, "etcdserver: no leader"}));
 }
 
-// Delays the writing of snapshot files while `areHeldUp` is set.
+// Delays each snapshot that begins while `areHeldUp` is set, until the flag is cleared.
 struct SlowFiles final : snap::Aside {
   std::shared_ptr<void> begin(std::function<void()> work) override {
+    if (!areHeldUp) return snap::OnAThread().begin(std::move(work));
+    ++waiting;
     return snap::OnAThread().begin([this, work] {
       while (areHeldUp) (void)csp::after(1ms).recv();
+      --waiting;
       work();
     });
   }
   csp::Atomic<bool> areHeldUp = false;
+  csp::Atomic<int> waiting = 0;
 };
 
 TEST(V3, RestartedMemberGetsTheSnapshotOnceItIsWritten) {
@@ -189,10 +193,13 @@ TEST(V3, RestartedMemberGetsTheSnapshotOnceItIsWritten) {
   const NodeId away = lead % 3 + 1;
   for (const char* value : {"1", "2"}) {
     etcds.kill(away);
-    for (int i = 0; i < 30; ++i) {
-      files.areHeldUp = i >= 10;
+    for (int i = 0; i < 10; ++i) etcds.put(lead, "a", value);
+    files.areHeldUp = true;
+    // A member begins its next snapshot only after it has written the previous one.
+    EXPECT_TRUE(eventually([&] {
       etcds.put(lead, "a", value);
-    }
+      return files.waiting == 2;
+    }));
     etcds.start(away);
     EXPECT_TRUE(eventually([&] {
       return etcds.server(lead).status().progress.at(away).state() ==
