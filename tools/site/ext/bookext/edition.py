@@ -71,6 +71,10 @@ THEME = (
 BETWEEN_TAGS = re.compile(
     rf"<article\b.*</article>|(?<=>)\s*({'|'.join(THEME)})\s*(?=</(?:div|span)>)", re.DOTALL
 )
+# The style sheets keep the phrases of these elements whole. WebKit then breaks a line only at a
+# space, so it needs a <wbr> after each full-width punctuation mark.
+KEPT_WHOLE = re.compile(r"<(h1|th)\b.*?</\1>", re.DOTALL)
+AFTER_PUNCTUATION = re.compile(r"(?<=[：，、；？])(?![^<]*>|<)")
 
 
 @cache
@@ -182,6 +186,7 @@ def localize_page(page: str, pagename: str, current: Edition) -> str:
 
     page = ADDRESS.sub(redirect, page)
     page = BETWEEN_TAGS.sub(lambda found: _(found[1]) if found[1] else found[0], page)
+    page = KEPT_WHOLE.sub(lambda found: AFTER_PUNCTUATION.sub("<wbr>", found[0]), page)
     english = posixpath.relpath(f"/{pagename}.html", f"/{current.folder}/{folder}")
     page = switch.with_alternates(page, f"{current.folder}/{pagename}.html", current)
     return switch.linked(page, english, "en", "English")

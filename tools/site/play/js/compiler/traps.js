@@ -3,12 +3,18 @@
 import { N_ } from "../../../../drawing/language.js";
 import { REASONS, TOO_DEEP } from "../../../../judge/place.js";
 
+// Each engine has its own words for a trap.
 const TRAPS = [
-  [/unreachable/, N_("it aborted or dereferenced a null pointer")],
-  [/divide by zero/, N_("it divided by zero")],
-  [/out of bounds/, N_("invalid memory access")],
+  [
+    /unreachable|null function|call.* to (a )?null/i,
+    N_("it aborted or dereferenced a null pointer"),
+  ],
+  [/(divide|division|remainder) by zero/i, N_("it divided by zero")],
+  [/out of bounds/i, N_("invalid memory access")],
   [/call stack|recursion/i, TOO_DEEP],
 ];
+
+const CALLER = / \(evaluating '.*/; // WebKit appends the JavaScript that called the program
 
 // Every abort is the same trap, but the standard library prints its reason first.
 const ABORT = /\b\w+ was thrown in -fno-exceptions mode.*|[Aa]ssertion (?:.* )?failed: .*/;
@@ -31,7 +37,7 @@ const ABORTS = [
 export function describeTrap(trap, said = "") {
   const meaning = (table, text) => table.find(([sign]) => sign.test(text))?.[1];
   const [reason = ""] = ABORT.exec(said.trimEnd().split("\n").at(-1)) ?? [];
-  return meaning(ABORTS, reason) ?? meaning(TRAPS, trap) ?? trap;
+  return meaning(ABORTS, reason) ?? meaning(TRAPS, trap) ?? trap.replace(CALLER, "");
 }
 
 /** Matches the function names in a stack trace, which lists the innermost call first. */

@@ -50,7 +50,7 @@ class RaftExercise extends HTMLElement {
       return this.classList.add("still");
     if (exercise.threads && !canChangeStacks)
       return this.#refer(
-        _("This browser can't run programs with threads, but a current Chrome or Chromium can."),
+        _("This browser can't run programs with threads, but a current Chrome on a computer can."),
         exercise,
       );
     if (exercise.kind === "step") return this.#openStep(exercise);

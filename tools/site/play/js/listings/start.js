@@ -83,7 +83,7 @@ async function start() {
   if (!chapter.threads || "Suspending" in WebAssembly) return addButtons(listings);
   // See compiler/stacks.js.
   const why = _(
-    "To edit and run this chapter's listings, use a current Chrome or Chromium. This browser cannot run programs with threads.",
+    "To edit and run this chapter's listings, use a current Chrome on a computer. This browser cannot run programs with threads.",
   );
   const first = listings.find(({ figure }) => !figure.closest("details"));
   first?.figure.after(make("p", { class: "ex-small listing-note" }, why));

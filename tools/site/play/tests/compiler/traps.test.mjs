@@ -27,6 +27,21 @@ test("an abort in the standard library is not called a null pointer", () => {
     assert.match(describeTrap("unreachable", `[ RUN ] A.B\n${said}`), expected);
 });
 
+test("a trap has the same description in every engine", () => {
+  const inWebKit = (trap) => `${trap} (evaluating 'this.#exports.step()')`;
+  for (const [trap, expected] of [
+    [inWebKit("Unreachable code should not be executed"), /null pointer$/],
+    [inWebKit("call_indirect to a null table entry"), /null pointer$/],
+    ["null function or function signature mismatch", /null pointer$/],
+    ["indirect call to null", /null pointer$/],
+    [inWebKit("Division by zero"), /divided by zero$/],
+    ["remainder by zero", /divided by zero$/],
+    [inWebKit("Out of bounds memory access"), /^invalid memory access$/],
+    [inWebKit("Integer overflow"), /^Integer overflow$/],
+  ])
+    assert.match(describeTrap(trap), expected);
+});
+
 test("exhausted memory is attributed to the function that allocates", () => {
   assert.equal(describeCrash("full", ["operator new(unsigned long)", "a::b()"]), "full, in a::b");
 });
