@@ -24,6 +24,7 @@ import { hasProduct } from "./manifest.mjs";
 import { checkWriteIt, checkWriteItEditors } from "./write_it.mjs";
 import { checkNames, checkTranslatedNames } from "./names.mjs";
 import { checkOffline } from "./offline.mjs";
+import { checkOldBrowser } from "./old_browser.mjs";
 import { checkPlayer } from "./play.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
 import { checkSlides } from "./slides.mjs";
@@ -288,6 +289,7 @@ async function checkEdition() {
 async function checkReading() {
   await checkGuide({ check, axe, browser, root });
   await checkNames({ check, axe, browser, root });
+  await checkOldBrowser({ check, browser, root });
   await checkTerms({ check, axe, browser, root });
   await checkWriteIt({ check, axe, browser, root });
 }
