@@ -64,7 +64,7 @@ from book.lab.cluster import etcds
 _deep = partial(Check, quick=False, tools="tools")
 OPTIMISED = "optimised-build"
 IN_BROWSERS = (
-    *("glance", "pages", "firefox", "chinese", "paper", "reading", "readme"),
+    *("glance", "pages", "firefox", "webkit", "chinese", "paper", "reading", "readme"),
     *("compiled", "listings", "player", "verdicts"),
 )
 PAGES_COMPILER = (
@@ -773,13 +773,23 @@ def _of_pages() -> list[Check]:
             needs=("book", "compiler"),
         ),
         _deep(
+            "webkit",
+            "the site works in Safari's engine, and its styles do not freeze a chapter",
+            pages.webkit,
+            (*BOOK, "locale"),
+            depth=Depth.DEEP,
+            needs=("complete-site",),
+            tools="webkit",
+            has_tests=True,
+        ),
+        _deep(
             "commands",
             "every command and mode of ./book runs as a process, or its programs compile",
             python_tests.commands,
             (*BOOK, "locale", "book"),
             depth=Depth.DEEP,
             needs=(LAST_BUILD,),
-            after=("complete-site", "traces"),  # which write folders that the commands use
+            after=("complete-site", "webkit", "traces"),  # which use the commands' folders
             tools="commands",
             has_tests=True,
         ),
@@ -793,7 +803,7 @@ def _of_pages() -> list[Check]:
         ),
         _deep(
             "firefox",
-            "a scene and an exercise work in Firefox",
+            "a scene and an exercise work in Firefox, and its styles do not freeze a chapter",
             pages.firefox,
             BOOK,
             needs=("pages",),  # which adds the compiler to the pages

@@ -11,7 +11,7 @@ from book.checks import links as link_check
 from book.checks.outcome import Context, Outcome, broken, counted
 from book.checks.player import judged
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.common.terminal import Quiet
 from book.scenes import scenario_files
@@ -124,6 +124,15 @@ def firefox(_: Context) -> Outcome:
     """What pages bring along, in headless Firefox."""
     ensure_products()
     return driven("firefox.mjs", "firefox-esr", "ws", 600)
+
+
+def webkit(_: Context) -> Outcome:
+    """Opens the site that the check `complete-site` has built, in WebKitGTK."""
+    if not shutil.which("Xvfb"):
+        return Outcome(skipped="Xvfb is not installed")
+    if not (SITE / "zh" / "index.html").exists():
+        return broken("build/site lacks the Chinese edition: ./book test --only complete-site")
+    return driven("webkit.mjs", "WebKitWebDriver", "playwright-core", 1800, site=SITE)
 
 
 def driven(

@@ -489,6 +489,16 @@ DEEP = (
     ),
 )
 
+WEBKIT = (
+    _need(
+        "webkit2gtk-driver",
+        "runs the browser tests in Safari's engine",
+        "the check `webkit` is skipped",
+        command="WebKitWebDriver",
+    ),
+    _need("xvfb", "a display for WebKit", "the check `webkit` is skipped", command="Xvfb"),
+)
+
 SANDBOX = (
     _need(
         "bubblewrap",
@@ -674,6 +684,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "mutants": STAGES + FAST_COMPILE + SANDBOX + VENV,
     "tidy": TOOLS + _without(DEEP, "firefox-esr"),
     "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
+    "webkit": TOOLS + WEBKIT,
     "deep": CHECKED
     + CURL
     + GRAPHVIZ

@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { WebSocket } from "ws";
+import { Tab } from "./tab.mjs";
 
 const START = 30000; // milliseconds that a browser may take to start
 
@@ -35,7 +36,7 @@ function started(program, profile) {
   });
 }
 
-export class Firefox {
+export class Firefox extends Tab {
   static async start(program) {
     const profile = mkdtempSync(join(tmpdir(), "book-firefox-"));
     const { browser, address } = await started(program, profile);
@@ -79,9 +80,7 @@ export class Firefox {
     await this.#ask("browsingContext.navigate", { context: this.tab, url, wait: "complete" });
   }
 
-  /** What a function says in the page; it is given plain values, and gives one back. */
-  async run(body, ...given) {
-    const expression = `(async () => JSON.stringify(await (${body})(...${JSON.stringify(given)})) ?? "null")()`;
+  async evaluate(expression) {
     const { type, result, exceptionDetails } = await this.#ask("script.evaluate", {
       expression,
       awaitPromise: true,
@@ -89,21 +88,7 @@ export class Firefox {
       userActivation: true,
     });
     if (type === "exception") throw new Error(exceptionDetails.text);
-    return JSON.parse(result.value);
-  }
-
-  /** Asks again and again until it is something. */
-  async until(body, seconds, ...given) {
-    for (const end = Date.now() + 1000 * seconds; Date.now() < end;) {
-      const found = await this.run(body, ...given);
-      if (found) return found;
-      await new Promise((done) => {
-        setTimeout(done, 200);
-      });
-    }
-    throw new Error(
-      `after ${seconds} s still not: ${String(body).replace(/\s+/g, " ").slice(0, 100)}`,
-    );
+    return result.value;
   }
 
   async end() {

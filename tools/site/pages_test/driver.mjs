@@ -54,11 +54,10 @@ export async function resize(page, width, height) {
 }
 
 /**
- * {browser, check, end}. Only checks whose name contains one of `wanted` are run, if it has any;
- * end() prints `N passed, N failed`, and exits with 1 when something failed.
+ * {check, end}. Only checks whose name contains one of `wanted` are run, if it has any. end() calls
+ * `close`, prints `N passed, N failed`, and exits with 1 when something failed.
  */
-export async function drive(wanted) {
-  const browser = await launch();
+export function checker(wanted, close) {
   let passed = 0;
   let failed = 0;
   async function check(name, body) {
@@ -77,9 +76,15 @@ export async function drive(wanted) {
   }
 
   async function end() {
-    await browser.close();
+    await close();
     console.log(`${passed} passed, ${failed} failed`);
     process.exit(failed ? 1 : 0);
   }
-  return { browser, check, end };
+  return { check, end };
+}
+
+/** Launches Chromium, and returns {browser, check, end}. */
+export async function drive(wanted) {
+  const browser = await launch();
+  return { browser, ...checker(wanted, () => browser.close()) };
 }

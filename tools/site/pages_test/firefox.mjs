@@ -1,12 +1,14 @@
 // A scene and an exercise in a stock Firefox: whether another browser than Chromium runs what pages
 // bring along.
 //
-//   node tools/site/pages_test/firefox.mjs http://localhost:8000/ [WORD]
+//   BOOK_SITE=build/site node tools/site/pages_test/firefox.mjs http://localhost:8000/ [WORD]
 //
 // Prints what run.mjs prints. WORD selects checks by name; the tutorial's run only if selected.
 import { Firefox } from "./bidi.mjs";
 import { reader } from "./evening_hands.mjs";
 import { hasProduct } from "./manifest.mjs";
+import { relays } from "./relay.mjs";
+import { longestChapters, styleFaults } from "./style_cost.mjs";
 
 const SCENE = "chapters/elections.html";
 const COMPOSE = ["chapters/talking-to-a-cluster.html", "#exercise-the-shorter-log-leads"];
@@ -131,6 +133,15 @@ await check("firefox: a deliberate bug fails its test", async () => {
   const told = await firefox.run(lines, "raft-listings");
   return told.startsWith(`✗ ${BUG_TEST}`) ? "" : `it says ${words} ${told}`;
 });
+
+const roots = await relays(root);
+for (const page of longestChapters(process.env.BOOK_SITE))
+  await check(`firefox: ${page} does not freeze`, () =>
+    styleFaults(firefox, roots, page, [
+      [1280, false],
+      [390, true],
+    ]),
+  );
 
 const it = reader(firefox, root);
 const MINE = "// A comment of my own.\n";
