@@ -60,6 +60,7 @@ function faultsOf(measured, at) {
 export async function measureSlides() {
   const { Reveal } = window;
   const size = (element) => parseFloat(getComputedStyle(element).fontSize);
+  const scale = (part) => Number(getComputedStyle(part.closest(".s-stage > *") ?? part).scale) || 1;
   const found = [];
   for (const [number, slide] of Reveal.getSlides().entries()) {
     Reveal.slide(number);
@@ -75,7 +76,7 @@ export async function measureSlides() {
       code: least("pre", size),
       label: Math.min(
         least(".picture-view text:not(.seq)", (text) => size(text) * text.getScreenCTM().a),
-        least(".cluster-name", (name) => size(name) * name.currentCSSZoom),
+        least(".cluster-name", (name) => size(name) * scale(name)),
       ),
       filled: least(".picture-view > svg", (svg) => {
         const [ink, box] = [svg.getBBox(), svg.parentNode.getBoundingClientRect()];

@@ -41,10 +41,11 @@ function splitWords() {
   );
 }
 
-/** Runs in the page. Returns whether a slide's list leaves room for numbers of two digits. */
-function hasRoomForNumbers() {
+/** Runs in the page. Returns the indentation of a run's numbered lines in em, and the run's fit. */
+function measureRun() {
   const { paddingLeft, fontSize } = getComputedStyle(document.querySelector(".present .s-lines"));
-  return parseFloat(paddingLeft) >= 2 * parseFloat(fontSize);
+  const fit = document.querySelector(".present .s-stage").style.getPropertyValue("--fit");
+  return { indentation: parseFloat(paddingLeft) / parseFloat(fontSize), fit: Number(fit) };
 }
 
 // Both widths meet both positions of the switch, one pair in each edition.
@@ -88,7 +89,9 @@ for (const width of [WIDE, PHONE]) {
       globalThis.Reveal.next();
     }, PATIENCE);
     await seen(".present .s-lines li");
-    ok(await tab.run(hasRoomForNumbers), "the numbers of the run's lines are clipped");
+    const { indentation, fit } = await tab.run(measureRun);
+    ok(indentation > 2, "the numbers of the run's lines are clipped");
+    ok(fit > 0.8, `the run has shrunk to ${fit} of its size`);
   });
 
   await checkAt("the tutorial explains a crash, and accepts the solution", async () => {
