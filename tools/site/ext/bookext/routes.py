@@ -55,6 +55,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         part_page(5),
         *_in("chapters", "mvcc database-file compaction leases membership-api watch"),
         *_in("chapters", "kubernetes auth performance"),
+        "docs/recovering-etcd",
         *_in("docs/reference", "operators maintenance backup recovery"),
     )
     return (
