@@ -19,6 +19,7 @@ from book.checks import (
     decks,
     differential,
     etcd_names,
+    etcd_recovery,
     etcd_stack,
     exam,
     executed,
@@ -445,7 +446,7 @@ def _among_etcds() -> list[Check]:
             "etcd-stack",
             f"etcd {etcd_stack.VERSION} has the book's call path of a Put, symptoms and remedies",
             etcd_stack.check,
-            (*inputs, etcd_stack.MAP, "chapters"),
+            (*inputs, etcd_stack.MAP, etcd_recovery.PAGE, "chapters"),
             after=(*after, "migrate-secure"),
         ),
         _deep(

@@ -1,7 +1,8 @@
 """The check `etcd-stack`: a Put in a real etcd has the call path that the book draws.
 
 The check runs the commands of the map's goroutine dump as printed, except for their ports.
-It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd.
+It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd, and the
+procedures of "Recovering etcd".
 """
 
 from __future__ import annotations
@@ -13,7 +14,8 @@ import tempfile
 from functools import partial
 from pathlib import Path
 
-from book.checks.outcome import Context, Outcome, broken
+from book.checks import etcd_recovery
+from book.checks.outcome import Context, Outcome, broken, combined
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.cluster import etcds, members
@@ -48,11 +50,12 @@ def check(_: Context) -> Outcome:
             for blocks in symptoms().values()
             for error in terminal.check(blocks, lambda command: run(command).output)
         ]
+        recovery = etcd_recovery.check(Path(folder))
     if errors:
         return broken("\n".join(errors))
     if not done.ok:
         return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
-    return compare(done.output, call_path())
+    return combined([compare(done.output, call_path()), recovery])
 
 
 def symptoms() -> dict[str, list[rst.Directive]]:
