@@ -27,7 +27,6 @@ MAP, CHAPTER = "docs/etcd-map.rst", "chapters/front-door.rst"
 VERSION = etcds.VERSIONS[-1]
 INNERMOST = "node.stepWithWaitOption"
 LOOPS = ("node.run", "raftNode.start.func1", "EtcdServer.run", "fifo.run")
-PORT = re.compile(r"(?<=127\.0\.0\.1:)\d+")
 FRAME = re.compile(r"^(?:\S+/)?[\w%]+\.(\S+)\([^()]*\)$", re.MULTILINE)
 
 
@@ -68,17 +67,12 @@ def symptoms() -> dict[str, list[rst.Directive]]:
 
 
 def recipe() -> str:
-    """Returns the commands that precede the section on Delve, with unused ports."""
-    end = (ROOT / MAP).read_text(encoding="utf-8").splitlines().index("In Delve")
-    script = "\n".join(
-        line
-        for block in rst.read(ROOT / MAP, ROOT).directives
-        if block.name == "code-block" and block.line < end
-        for line in block.content
-    )
-    printed = set(PORT.findall(script))
+    """Returns the commands of the map's goroutine dump, with unused ports."""
+    page = rst.read(ROOT / MAP, ROOT).directives
+    script = terminal.script(list(filter(terminal.uses_etcd, page)))
+    printed = set(terminal.PORT.findall(script))
     unused = dict(zip(printed, members.free_ports(len(printed))))
-    return PORT.sub(lambda port: str(unused[port[0]]), script)
+    return re.sub("|".join(printed), lambda port: str(unused[port[0]]), script)
 
 
 def call_path() -> list[str]:

@@ -1,10 +1,11 @@
-"""Runs the shell transcripts of the directive `terminal`, and compares their output."""
+"""Guards the shell transcripts of the directive `terminal`, runs them, and compares their output.
+
+A session is a list of blocks that form one script. A check runs the guard that the page prints.
+"""
 
 from __future__ import annotations
 
 import re
-import socket
-import tempfile
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field
 
@@ -13,13 +14,21 @@ from weave.pages.rst import Directive
 
 PROMPT, ANY_TEXT = "$ ", "…"
 PORT = re.compile(r"(?<=127\.0\.0\.1:)\d{5}\b")
-SEPARATOR = "\x1e"  # printed after each command
-# Variables such as ETCD_WAL_DIR would point the programs at a real cluster.
-PRELUDE = """unset "${!ETCD@}" "${!RAFT@}"
-export TMPDIR=$1
-trap 'kill -9 $(jobs -p) 2>/dev/null' EXIT
-end_command() { local status=$?; printf '\\036'; return $status; }
-"""
+PROGRAM = re.compile(r"(?<![\w/-])(?:b/\w+|etcd|etcdctl|etcdutl|curl|perl|python3)(?= )")
+SEPARATOR = "\x1e"
+PRINT_SEPARATOR = r"(status=$?; printf '\036'; exit $status)"
+TIME_LIMIT = 100  # seconds for a session
+# A new Bash has none of the reader's aliases, and `env -i` drops variables such as ETCD_WAL_DIR,
+# which would point the programs at a real cluster. Without `--foreground`, Ctrl-C would not reach a
+# session that was saved as a script. Pygments would show all that follows <<'END' as one string.
+START = 'env -i PATH="$PATH" {flag}timeout -v --foreground {seconds} bash <<"END"'
+CLEAN_UP = """trap 'exec 2>&-; kill -9 $(jobs -p); wait; rm -rf "$dir"; exit' EXIT INT"""
+REQUIRE_PROGRAMS = "type {} >/dev/null || exit"
+REQUIRE_PORTS = """for port in {}; do \\
+    (: </dev/tcp/127.0.0.1/$port) 2>/dev/null && \\
+    echo "Port $port is in use." && exit 1; done"""
+# A later block that is pasted alone would run in the reader's shell, with the reader's variables.
+CONTINUE = "if ((in_recipe)); then  # continues the previous block"
 
 
 @dataclass
@@ -55,16 +64,34 @@ def commands(block: Directive) -> list[Command]:
     return found
 
 
+def session_of(block: Directive, page: Sequence[Directive]) -> list[Directive]:
+    """Returns the blocks of the page that run in one shell with `block`."""
+    return [each for each in page if (each.name, each.options) == (block.name, block.options)]
+
+
+def shown(blocks: Sequence[Directive], index: int) -> str:
+    """Returns the text that the page shows for one block of a session."""
+    before, after = ([PROMPT + text for text in part] for part in _guard(blocks, index))
+    return "\n".join([*before, *blocks[index].content, *after])
+
+
+def script(blocks: Sequence[Directive], after_each: Sequence[str] = ()) -> str:
+    """Returns the commands that the page shows, with `after_each` after each of the author's."""
+    lines: list[str] = []
+    for index, block in enumerate(blocks):
+        before, after = _guard(blocks, index)
+        body = [text for command in commands(block) for text in (command.text, *after_each)]
+        lines += [*before, *body, *after]
+    return "\n".join(lines)
+
+
 def check(blocks: Sequence[Directive], call: Callable[[list[str]], str]) -> list[WeaveError]:
     """Runs the blocks in one shell. `call` runs a program, and returns all that it printed."""
     try:
         session = [command for block in blocks for command in commands(block)]
-        _require_free_ports(session)
     except WeaveError as error:
         return [error]
-    script = PRELUDE + "".join(f"{command.text}\nend_command\n" for command in session)
-    with tempfile.TemporaryDirectory() as folder:
-        *outputs, rest = call(["bash", "-c", f"{script}jobs -r", "bash", folder]).split(SEPARATOR)
+    *outputs, rest = call(["bash", "-c", script(blocks, [PRINT_SEPARATOR])]).split(SEPARATOR)
     errors = [
         command.error(f"the command prints {output!r}", "correct the command or its output")
         for command, output in zip(session, outputs)
@@ -73,18 +100,21 @@ def check(blocks: Sequence[Directive], call: Callable[[list[str]], str]) -> list
     if len(outputs) < len(session):
         errors.append(session[len(outputs)].error(f"the command did not end: {rest!r}", "fix it"))
     elif rest:
-        errors.append(session[-1].error(f"a job remains: {rest!r}", "kill it, and wait for it"))
+        errors.append(session[-1].error(f"the session ends with {rest!r}", "fix it"))
     return errors
 
 
-def _require_free_ports(session: Sequence[Command]) -> None:
-    """A client would otherwise write to a server that the session did not start."""
-    for command in session:
-        for port in PORT.findall(command.text):
-            try:
-                socket.create_server(("127.0.0.1", int(port))).close()
-            except OSError:
-                raise command.error(f"port {port} is in use", "retry when it is free") from None
+def _guard(blocks: Sequence[Directive], index: int) -> tuple[list[str], list[str]]:
+    """Returns the commands that precede and follow one block of a session."""
+    end = ["END"] if index == len(blocks) - 1 else []
+    if index > 0:
+        return [CONTINUE], ["fi", *end]
+    text = "\n".join(command.text for block in blocks for command in commands(block))
+    start = [START.format(flag="" if end else "in_recipe=1 ", seconds=TIME_LIMIT), CLEAN_UP]
+    for template, pattern in ((REQUIRE_PROGRAMS, PROGRAM), (REQUIRE_PORTS, PORT)):
+        if found := sorted(set(pattern.findall(text))):
+            start.append(template.format(" ".join(found)))
+    return start, end
 
 
 def _matches(shown: Sequence[str], printed: Sequence[str]) -> bool:

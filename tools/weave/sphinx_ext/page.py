@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from html import escape
+from pathlib import Path
 from typing import Any
 
 from docutils import nodes
@@ -13,7 +14,7 @@ from weave.cpp import lexer
 from weave.cpp.symbols import Symbol, brief
 from weave.errors import WeaveError, did_you_mean
 from weave.lint.rooms import ROOMS
-from weave.pages import breaks, coverage, measured_html, times, withheld, words
+from weave.pages import breaks, coverage, measured_html, rst, terminal, times, withheld, words
 from weave.pages.render import highlighted
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
@@ -359,18 +360,31 @@ class TerminalDirective(base.WeaveDirective):
     option_spec = {"stage": directives.unchanged, "etcd": directives.flag}
 
     def make(self) -> list[nodes.Node]:
-        text = "\n".join(self.content)
+        root = Path(self.env.srcdir)
+        page = rst.read(root / self.page, root).directives
+        this = next(d for d in page if d.name == "terminal" and d.content == list(self.content))
+        session = terminal.session_of(this, page)
+        text = terminal.shown(session, session.index(this))
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
         block["linenos"] = False
         box = nodes.container("", block, classes=["b-run"])
         if "etcd" in self.options:
             box["classes"].append("b-real-etcd")
-            if self.env.new_serialno("real-etcd") == 0:
-                note = _(
-                    "Run this in Bash, with etcd 3.7's programs on your ``PATH`` and no ``ETCD_*`` "
-                    "or ``ETCDCTL_*`` variable set. It uses its own ports and directory."
-                )
-                box += nodes.paragraph("", "", *self.own(note), classes=["b-where"])
+        if this != session[0]:
+            return [box]
+        if "etcd" in self.options:
+            note = _(
+                "Paste everything up to ``END`` into Bash, with etcd 3.7's programs on your "
+                "``PATH``. The first lines keep the commands away from your own clusters, and stop "
+                "the servers at the end or on Ctrl-C."
+            )
+        else:
+            note = _(
+                "Paste everything up to ``END`` into Bash, in the stage's tree; nothing runs "
+                "before that line. The first lines keep the commands away from your own clusters, "
+                "and stop the servers at the end or on Ctrl-C."
+            )
+        box.insert(0, nodes.paragraph("", "", *self.own(note), classes=["b-where"]))
         return [box]
 
 

@@ -19,8 +19,8 @@ def errors(*transcripts):
     return [str(error) for error in terminal.check(rst.parse(page, "a.rst").directives, call)]
 
 
-def test_blocks_share_their_variables_and_the_last_exit_status():
-    assert errors("$ key=red; false", "$ echo $? \\\n    $key $RANDOM\n1 red …") == []
+def test_commands_share_their_variables_and_the_last_exit_status():
+    assert errors("$ key=red", "$ false\n$ echo $? \\\n    $key $RANDOM\n1 red …") == []
 
 
 @pytest.mark.parametrize(
@@ -31,7 +31,8 @@ def test_blocks_share_their_variables_and_the_last_exit_status():
         ("$ true\n…", "prints ''"),
         ("$ seq 3\n1…3", "prints"),
         ("$ exit\n$ true", "a.rst:3: the command did not end"),
-        ("$ sleep 60 &", "a job remains"),
+        ("$ trap 'echo red' EXIT", "the session ends with 'red"),
+        ("$ b/missing --help", "b/missing: not found"),
         ("red\n$ true", "no first command"),
     ],
 )
