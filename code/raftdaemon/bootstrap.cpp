@@ -137,13 +137,15 @@ std::optional<Identity> storedIdentity(const Flags& flags, fs::Directory& direct
     failPermanently(text(flags.dataDir, "/identity is damaged"), rejoinAdvice(isAlone));
   }
   fail(text(flags.dataDir, "/identity: ", known.error().message()),
-       remedyFor(known.error(), rejoinAdvice(isAlone)));
+       remedyForFilesIn(flags.dataDir, known.error(), rejoinAdvice(isAlone)));
 }
 
 std::string remedyForOtherCluster([[maybe_unused]] const Flags& flags) {
   std::string remedy =
-      "give another --data-dir; if this member was restored, stop the members of the "
-      "old cluster";
+      text("use this member's own --data-dir; if the other members have a quorum, ",
+           rejoinAdvice(false),
+           "; only if you are restoring every member, which loses the writes after the "
+           "backup, stop the members of the old cluster");
 #if STAGE >= JOIN_ETCD
   if (!flags.servesEtcd()) return remedy;
   remedy +=
@@ -221,8 +223,8 @@ void mustBeOfOneRestore(const Flags& flags, fs::Directory& directory,
     fail(text(flags.dataDir,
               " was restored again, but the other members are from an earlier restore"),
          text("to join them, ", rejoinAdvice(false),
-              "; to replace them, save their directories and restore every member with "
-              "another --initial-cluster-token"));
+              "; only to give up their writes, stop them, move their directories aside, "
+              "and restore every member with another --initial-cluster-token"));
   }
   if (conflict == server::RestoreConflict::PeersAreNewer) {
     fail(text(flags.dataDir, " is from an earlier restore than the other members"),
@@ -293,7 +295,8 @@ void persistIdentity(const Identity& identity, const Flags& flags,
   const bool isSaved =
       server::loadIdentity(directory) == base::Result<Identity>(identity);
   if (const auto error = isSaved ? base::Error() : saveIdentity(directory, identity)) {
-    fail(text(flags.dataDir, ": ", error.message()), remedyFor(error, "check the disk"));
+    fail(text(flags.dataDir, ": ", error.message()),
+         remedyForFilesIn(flags.dataDir, error, "check the disk"));
   }
 #if STAGE >= API
   // The member can run without the owner file and the guard, and the next start tries

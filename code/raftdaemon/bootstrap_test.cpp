@@ -126,9 +126,9 @@ TEST(ResolveIdentity, AStoredIdentityIsUsedUnlessOnlyOtherClustersRespond) {
     start.store(kAdded, true);
     start.addPeer({"unix:two", 0x78, {memberAt(0x44, "one")}});
   };
-  expectStart(
-      kPair, "existing", otherCluster,
-      "exit 1: d belongs to another member*stop the members of the old cluster\n");
+  expectStart(kPair, "existing", otherCluster,
+              "exit 1: d belongs to another member*replace the member*; only if *stop "
+              "the members of the old cluster\n");
   const auto bothClusters = [](Start& start) {
     start.store(kAdded, true);
     start.addPeer({"unix:two", 0x78, {memberAt(0x44, "one")}});

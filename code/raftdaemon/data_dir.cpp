@@ -26,9 +26,10 @@ constexpr const char* kFile = "program";
 constexpr std::string_view kFormat = "raftetcd 1";
 constexpr std::size_t kHeaderBytes = 64;  // enough to identify any of these files
 
-void failIf(base::Error error, const std::string& path) {
+void failIf(base::Error error, const std::string& path, const std::string& file = "") {
   if (!error) return;
-  fail(text(path, ": ", error.message()), remedyFor(error, "check the disk"));
+  fail(text(file.empty() ? path : file, ": ", error.message()),
+       remedyForFilesIn(path, error, "check the disk"));
 }
 
 std::string snapshotCommand(Program program, std::string_view command,
@@ -79,9 +80,9 @@ void checkProgramFile(fs::Directory& directory, const std::string& path, bool is
                    : text("if raftetcd wrote this directory, ", rewrite,
                           "; otherwise start the program that did"));
   }
-  failIf(file.error(), name);
+  failIf(file.error(), path, name);
   auto content = (*file)->read(0, kHeaderBytes);
-  failIf(content.error(), name);
+  failIf(content.error(), path, name);
   content->resize(content->find_last_not_of(" \r\n") + 1);  // an editor may add some
   if (*content == kFormat) return;
   if (content->empty()) fail(text(path, "/program is empty"), rewrite);

@@ -4,8 +4,9 @@
 #if STAGE >= JOIN_ETCD
 #include <pthread.h>
 #include <sys/resource.h>
-
 #endif
+#include <unistd.h>
+
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -13,12 +14,15 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
+#include <filesystem>
 #include <new>
 #include <system_error>
 
+#include "base/text.hpp"
 #include "csp/machine.hpp"
 #include "raftdaemon/log_output.hpp"
 #include "rafthttp/format.hpp"
+#include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
 namespace {
@@ -31,7 +35,8 @@ struct Remedy {
 constexpr const char* kDiskSpace =
     "free some disk space and start again; no data is lost";
 constexpr const char* kSize = "raise the file size limit (ulimit -f) and start again";
-constexpr const char* kWrite = "give this user write access to the directory";
+constexpr const char* kWrite =
+    "give this user write access to the directory and its files";
 constexpr const char* kMount =
     "check the disk, mount the file system read-write, and start again";
 constexpr const char* kFiles = "allow more open files (ulimit -n) and start again";
@@ -43,7 +48,7 @@ constexpr const char* kThreads =
 #if STAGE >= JOIN_ETCD
 constexpr const char* kSkipEntry =
     "restart each etcd with --snapshot-count 1 until it has saved a snapshot, and then "
-    "save this member's directory and replace the member with a new one";
+    "move this member's directory aside and replace the member with a new one";
 
 #endif
 constexpr std::array kRemedies = {Remedy{ENOSPC, kDiskSpace}, Remedy{EDQUOT, kDiskSpace},
@@ -109,10 +114,26 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
   return found == kRemedies.end() ? otherwise : found->remedy;
 }
 
+std::string remedyForFilesIn(const std::string& path, base::Error why,
+                             const std::string& otherwise) {
+  if (why != std::errc::permission_denied) return remedyFor(why, otherwise);
+  std::error_code ignored;
+  for (const auto& each : std::filesystem::directory_iterator(path, ignored)) {
+    if (!each.is_regular_file(ignored)) continue;  // `lost+found` belongs to root
+    if (::euidaccess(each.path().c_str(), R_OK | W_OK) == 0) continue;
+    const std::string all = server::shellQuote(path + "/");
+    return base::text("this user cannot open files such as ", each.path().string(),
+                      "; if the directory is this member's, run `chown -R ", ::geteuid(),
+                      " ", all, " && chmod -R u+rw ", all, "` as root");
+  }
+  return remedyFor(why, otherwise);
+}
+
 std::string rejoinAdvice(bool isAlone) {
   const std::string replace =
-      "save the old directory, then remove the member and add it again with an empty "
-      "directory";
+      "replace the member: move the old directory aside, remove the member and add it "
+      "again with an empty directory, and keep the old one until the cluster is known to "
+      "have every write";
   if (!isAlone) return replace;
   return replace +
          "; if it is the only member, keep its directory and run `snapshot "

@@ -1,6 +1,8 @@
 #include "raftdaemon/fatal.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/stat.h>
+#include <unistd.h>
 
 #include <cerrno>
 #include <functional>
@@ -8,6 +10,7 @@
 #include <thread>
 #include <utility>
 
+#include "raftdaemon/child_process_test.hpp"
 #include "wal/error.hpp"
 
 namespace raftdaemon {
@@ -29,12 +32,34 @@ TEST(Refusal, NamesARemedyForEachExhaustedResource) {
   EXPECT_EQ(raftdaemon::remedyFor(wal::Errc::CrcMismatch, "otherwise"), "otherwise");
 }
 
+TEST(Refusal, NamesAFileThatThisUserCannotOpen) {
+  const auto printRemedies = [] {
+    test::writeFile("d/open");
+    test::writeFile("d/lost+found/file");
+    for (const char* each : {".", "d", "d/open"}) ::chmod(each, ACCESSPERMS);
+    const auto printAsUser = [] {
+      const bool isRoot = ::geteuid() == 0;  // root can open every file
+      RAFT_CHECK(!isRoot || ::seteuid(65534) == 0, "root can become another user");
+      test::print(remedyForFilesIn("d", {EACCES, std::generic_category()}, ""));
+      RAFT_CHECK(!isRoot || ::seteuid(0) == 0, "the real user is still root");
+    };
+    printAsUser();
+    test::writeFile("d/1.snap");
+    ::chmod("d/1.snap", S_IRUSR);
+    printAsUser();
+  };
+  test::expectLike(test::outcomeOf(printRemedies),
+                   "returned: give this user write access *\n"
+                   "this user cannot open files such as d/1.snap; *`chown -R * d/ *");
+}
+
 // An old copy lacks the member's later votes and entries, and a cluster's only member has
 // no peer to recover its data from. INV-THREE_PROCESSES-3
 TEST(Refusal, AdvisesNothingThatLosesData) {
   for (const bool isAlone : {false, true}) {
     const std::string advice = rejoinAdvice(isAlone);
-    EXPECT_TRUE(advice.starts_with("save the old directory, then")) << advice;
+    EXPECT_TRUE(advice.starts_with("replace the member: move the old directory aside"))
+        << advice;
     EXPECT_EQ(advice.find("copy"), std::string::npos);
     EXPECT_EQ(advice.find("keep its directory") != std::string::npos, isAlone);
   }

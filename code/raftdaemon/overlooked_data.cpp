@@ -68,8 +68,8 @@ void rejectOverlookedData(const Flags& flags) {
   if (isDirectory(name + ".converting")) {
     fail(text(flags.dataDir,
               " has no data, because the conversion into it has not finished"),
-         text("if the conversion is no longer running, delete ", name,
-              ".converting and run it again"));
+         text("if the conversion is no longer running, move ", name,
+              ".converting aside and run it again"));
   }
   for (const std::string& path : otherDefaultsWithData(flags)) {
     const std::string keep =

@@ -241,7 +241,8 @@ TEST(OverlookedData, ANewDefaultDirectoryBesideAMembersDataIsRejected) {
       {"m.etcd/notes other.etcd/member/snap/db m.raftkv/0.wal", "", "returned: \n"},
       {"m.etcd/member/notes", "", "returned: \n"},
       {"m.raftetcd/0.wal", "", "returned: \n"},
-      {"d.converting/identity", "d/", "exit 1: d/ has no data, * delete d.converting *"},
+      {"d.converting/identity", "d/",
+       "exit 1: d/ has no data, * move d.converting aside *"},
       {"d.converting/identity d/0.wal", "d", "returned: \n"}};
   for (const auto& each : cases) {
     const auto start = [&each] {

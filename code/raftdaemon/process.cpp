@@ -50,6 +50,7 @@ using base::text;
 using server::Error;
 
 constexpr std::chrono::seconds kShutdownTimeout{5};  // for responses in flight
+constexpr std::chrono::seconds kDeletionCheckInterval{5};
 
 // Until the server starts, there is nothing to shut down, and the checks of a first start
 // can wait a minute for a peer that hangs.
@@ -77,7 +78,8 @@ csp::RecvChannel<csp::Unit> onSignal() {
 }
 
 // Returns the remedy for an error that makes the data directory unusable.
-std::string remedyForDirectory(Error why, const std::string& otherwise) {
+std::string remedyForDirectory(const Flags& flags, Error why,
+                               const std::string& otherwise) {
   if (why == std::errc::device_or_resource_busy) {
     return "another process is using this directory: stop it, or use another --data-dir";
   }
@@ -89,14 +91,14 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
            "--data-dir; "
            "if this member's peer URL has changed, update the URL in the cluster first";
   }
-  return remedyFor(why, otherwise);
+  return remedyForFilesIn(flags.dataDir, why, otherwise);
 }
 
 // A restart can help only if the cause lies outside the data, as with a full disk.
-[[noreturn]] void failOnDirectory(const std::string& what, Error why,
+[[noreturn]] void failOnDirectory(const Flags& flags, const std::string& what, Error why,
                                   const std::string& remedyForDamage) {
   const std::string line = text(what, ": ", why.message());
-  const std::string remedy = remedyForDirectory(why, "");
+  const std::string remedy = remedyForDirectory(flags, why, "");
   if (remedy.empty()) failPermanently(line, remedyForDamage);
   fail(line, remedy);
 }
@@ -106,9 +108,9 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
   failPermanently(
       text(what, ": ", server::lostEntriesError().message(),
            evidence ? text(" (", *evidence, ")") : ""),
-      "save this directory; if the other members have a quorum, remove this member and "
-      "add it again with an empty directory; otherwise keep all directories and run "
-      "`snapshot restore` on the directory of an intact member");
+      text("if the other members have a quorum, ", rejoinAdvice(false),
+           "; otherwise keep all directories and run `snapshot restore` on the directory "
+           "of an intact member"));
 }
 
 [[noreturn]] void failAfterStop(const Flags& flags, fs::Directory& directory, Error why,
@@ -123,10 +125,11 @@ std::string remedyForDirectory(Error why, const std::string& otherwise) {
   if (why == rafthttp::Errc::MemberRemoved) {
     failPermanently(
         text(what, ": ", why.message()),
-        "never start its directory or a copy again; save a backup of the cluster before "
-        "you delete them");
+        "never start its directory or a copy again; move the directory aside until the "
+        "cluster is known to have every write, because a cluster that was forced with "
+        "--force-new-cluster may lack some");
   }
-  failOnDirectory(what, why, rejoinAdvice(isAlone) + "; use a new disk");
+  failOnDirectory(flags, what, why, rejoinAdvice(isAlone) + "; use a new disk");
 }
 
 // The checks of the identity and the start itself all need the stored data, which is read
@@ -162,7 +165,7 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
                         }};
   // This step changes the log, so it comes before any other step reads the log.
   if (const Error error = applyForceFlag(flags, directory, application, peer.logger)) {
-    failOnDirectory(flags.dataDir, error, rejoinAdvice(true));
+    failOnDirectory(flags, flags.dataDir, error, rejoinAdvice(true));
   }
   warnAboutPlainUrls(flags, peer.logger);
   std::optional<server::Diagnosis> diagnosis = diagnoseOwnData(flags, directory);
@@ -207,7 +210,8 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
       failPermanently(describe(*found->damage, flags.dataDir),
                       server::remedyFor(directory, flags.dataDir));
     }
-    failOnDirectory(flags.dataDir, started.error(), rejoinAdvice(members.size() == 1));
+    failOnDirectory(flags, flags.dataDir, started.error(),
+                    rejoinAdvice(members.size() == 1));
   }
   persistIdentity(identity, flags, directory);
   return *std::move(started);
@@ -253,6 +257,18 @@ base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& direc
   return lock;
 }
 
+// Repeats its error, because an operator may read only the end of the log. The health
+// check stays unchanged, because a supervisor would restart an unhealthy member.
+void reportDeletedData(const Flags& flags, WatchedDirectory& directory,
+                       const LogLines& log, const csp::RecvChannel<csp::Unit>& stop) {
+  while (csp::select(csp::recv(csp::after(kDeletionCheckInterval), [] { return true; }),
+                     csp::recv(stop, [] { return false; }))) {
+    if (const auto name = directory.findDeletedFile()) {
+      log(raft::Level::Failure, describeDeletion(flags, *name));
+    }
+  }
+}
+
 }  // namespace
 
 Process::Process(int argc, char** argv, Flags defaults)
@@ -262,11 +278,12 @@ Process::Process(int argc, char** argv, Flags defaults)
   raftnet::raiseOpenFileLimit();
   const auto orFail = [this](auto found) {
     if (found.error() == std::errc::io_error) {
-      failOnDirectory("--data-dir " + flags.dataDir, found.error(), "check the disk");
+      failOnDirectory(flags, "--data-dir " + flags.dataDir, found.error(),
+                      "check the disk");
     }
     if (!found) {
       fail(text("--data-dir ", flags.dataDir, ": ", found.error().message()),
-           remedyForDirectory(found.error(),
+           remedyForDirectory(flags, found.error(),
                               "use a directory that this user can write to"));
     }
     return *std::move(found);
@@ -299,7 +316,10 @@ server::Server& Process::start(server::Application& application) {
   startupListener_.emplace(flags);
   checkClientPorts(flags);
 
-  directory_ = withSnapshotLog(std::move(directory_), log_);
+  auto watched =
+      std::make_unique<WatchedDirectory>(withSnapshotLog(std::move(directory_), log_));
+  watched_ = watched.get();
+  directory_ = std::move(watched);
   server_ =
       startServer(flags, *directory_, application, signal_, log_, *startupListener_);
   log_->knows([&server = *server_, first = log_->members()] {
@@ -332,6 +352,8 @@ void Process::run(raftnet::HttpServer::Handle api) {
   const raft::Logger logger = [this](auto level, auto& line) { (*log_)(level, line); };
   const std::chrono::milliseconds maxWait(3 * flags.electionTimeout);
   csp::Thread notifier([&] { notifySystemdWhenReady(*server_, maxWait, logger); });
+  const auto stopWatching = csp::Channel<csp::Unit>::make(1, "stop watching");
+  csp::Thread watcher([&] { reportDeletedData(flags, *watched_, *log_, stopWatching); });
 
   const auto failToAccept = [this](Error why) -> Error {
     fail(text(flags.name, " cannot accept connections: ", why.message()),
@@ -343,12 +365,14 @@ void Process::run(raftnet::HttpServer::Handle api) {
                   csp::recv(peerPort->ended(), failToAccept));
   const bool isAlone = server_->members().size() == 1;
   notifySystemd(ServiceState::Stopping, logger);
+  stopWatching.send({});
   if (!why) {
     (*log_)(raft::Level::Info, "received SIGTERM or SIGINT; shutting down");
     drain();
     server_->tryTransferLeadershipOnShutdown();
     server_->flushForwardedProposals();
   }
+  watcher.join();  // while the log is still open
   server_->stop();
   notifier.join();
   const auto leave = [&] {

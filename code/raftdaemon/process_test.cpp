@@ -184,7 +184,7 @@ TEST(MemberProcess, ARemovedMemberExitsPermanentlyWithoutDraining) {
     member.run();
   };
   expectLike(outcomeWithThreads(run),
-             "exit 65: *ERROR *: one has stopped: * — never start *; save a backup *");
+             "exit 65: *ERROR *: one has stopped: * — never start *; move * aside *");
 }
 
 TEST(MemberProcess, AMemberWhoseLogCannotGrowExitsWithARemedyForARestart) {
@@ -214,7 +214,7 @@ TEST(MemberProcess, AMemberThatHasLostEntriesExitsPermanently) {
   };
   expectLike(
       outcomeWithThreads(run),
-      "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — save *");
+      "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — * aside *");
   const auto restart = [] {
     writeFile("d/lost-entries", "evidence\n");
     MemberProcess().start();
@@ -493,7 +493,7 @@ TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {
        },
        "exit 1: d belongs to raftetcd*", "*"},
       {[] { writeFile("d/0000000000000000-0000000000000000.wal", std::string(99, 'x')); },
-       "exit 65: d/0*0.wal*: * — nothing was changed; save this directory; *", "*"}};
+       "exit 65: d/0*0.wal*: * — nothing was changed; keep this directory *", "*"}};
   for (const auto& each : cases) {
     const auto start = [&each] {
       each.prepare();

@@ -56,12 +56,17 @@ MemberList withListedPeers(MemberList members, const MemberList& listed,
 // Returns what to do if the directory is the right one after all.
 std::string remedyForChange(const Flags& flags, const MemberInfo& self,
                             DirectoryMatch match, bool isAlone) {
+  // A directory without other members may come from the restore of one broken member,
+  // and would then form a second cluster beside the running one.
+  const std::string replace =
+      isAlone ? text("if other members have a quorum, ", rejoinAdvice(false), "; ") : "";
   if (match == DirectoryMatch::Renamed) {
-    return "to rename this member, pass --initial-cluster-state existing";
+    return replace + "to rename this member, pass --initial-cluster-state existing";
   }
   if (isAlone && programOf(flags) != Program::Witness) {
-    return "if this member has a new name or peer URL, start it once with "
-           "--force-new-cluster, and list no other member in --initial-cluster";
+    return replace +
+           "only if it is the only member and has a new name or peer URL, start it once "
+           "with --force-new-cluster, and list no other member in --initial-cluster";
   }
   const std::string id = raft::hex(self.id);
   const std::string how = programOf(flags) == Program::Kv

@@ -73,8 +73,9 @@ bool isData(const std::string& name) {
 void requireUnused(const Flags& flags, fs::Directory& directory,
                    const std::vector<std::string>& names) {
   rejectIncompleteRestore(directory, flags.dataDir);
-  if (std::ranges::any_of(names, isData)) {
-    fail(text("--data-dir ", flags.dataDir, " is not empty"), "give a new directory");
+  if (const auto found = std::ranges::find_if(names, isData); found != names.end()) {
+    fail(text("--data-dir ", flags.dataDir, " is not empty: it contains ", *found),
+         "give a new directory, or move all its files aside, including hidden ones");
   }
 #if STAGE >= API
   rejectForeignDirectory(flags, directory, flags.dataDir, "");
@@ -142,12 +143,13 @@ void writeDataDirectory(const std::string& source, const Flags& flags,
   });
   if (error) {
     fail(text("cannot restore into ", path, ": ", error.message()),
-         text("correct the cause, delete ", path, ", and run the restore again"));
+         text("correct the cause, move ", path, " aside, and run the restore again"));
   }
   std::puts(text("Restored ", contents, " into ", path, ". Start ", flags.name,
                  " with the same flags.\n",
-                 "Warning: if you have started a cluster from this data before, delete ",
-                 path, " and restore every member with another --initial-cluster-token. ",
+                 "Warning: if you have started a cluster from this data before, move ",
+                 path,
+                 " aside and restore every member with another --initial-cluster-token. ",
                  "Otherwise a member of that cluster may rejoin with different data.")
                 .c_str());
 }
@@ -155,7 +157,7 @@ void writeDataDirectory(const std::string& source, const Flags& flags,
 void rejectIncompleteRestore(const fs::Directory& directory, const std::string& path) {
   if (!server::isRestoreIncomplete(directory)) return;
   fail(text(path, " is incomplete, because a restore into it has not finished"),
-       text("delete ", path, ", and run the restore again"));
+       text("move ", path, " aside, and run the restore again"));
 }
 
 }  // namespace raftdaemon

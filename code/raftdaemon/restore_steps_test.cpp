@@ -191,7 +191,7 @@ TEST(WriteDataDirectory, RejectsATargetThatIsNotNew) {
       {[] { std::filesystem::create_directory_symlink(".", "source"); },
        "exit 1: --data-dir d is inside the source source — *"},
       {[] { writeFile("d"); }, "exit 1: --data-dir d: Not a directory — *"},
-      {[] { writeFile("d/notes"); }, "exit 1: --data-dir d is not empty — *"},
+      {[] { writeFile("d/.keep"); }, "exit 1: * d is not empty: it contains .keep — *"},
       {[] { writeFile("d/restoring"); }, "exit 1: d is incomplete*"},
       {[] { writeFile("d/program", "raftetcd 2\n"); }, "exit 1: d belongs to raftetcd *"},
       {[] { static const auto lock = (*makeDirectory("d"))->create("lock"); },

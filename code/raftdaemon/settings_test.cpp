@@ -331,7 +331,8 @@ TEST_F(StoredCluster, TheOnlyMemberMovesWithAWarningAndKeepsItsStoredUrl) {
             "existing: one=unix:one; own: unix:moved unix:one");
   setFlags("new", "unix:moved", "existing", "new=unix:moved");
   expectLike(outcome(),
-             "exit 1: d belongs to *, start it once with --force-new-cluster*");
+             "exit 1: d belongs to * replace the member*; only if it is the only member "
+             "*, start it once with --force-new-cluster*");
 }
 
 // A member that is stopped right after its first start has no client URLs either.

@@ -37,7 +37,8 @@ constexpr std::string_view kRestore = R"( snapshot restore SOURCE [FLAGS]
 
 Creates the data directory of one member of a new cluster, and does not change SOURCE.
 Run it for every member with the same SOURCE, --initial-cluster and token. Then start
-each member with the same flags.
+each member with the same flags. To repair one member while the others have a quorum,
+do not restore it: remove the member from the cluster and add it again.
 
 A flag takes precedence over its ETCD_ variable and over the configuration file.
 

@@ -36,7 +36,7 @@ constexpr std::size_t kMaxOwnerBytes = 4096;
 constexpr std::uint64_t kSegmentBytes = 4U << 20U;
 constexpr std::chrono::milliseconds kPeerRetryInterval{50};
 constexpr const char* kReplace =
-    "save the old directory, "
+    "move the old directory aside until the cluster is known to have every write, "
     "remove this replica from the cluster, and add it again with an empty directory";
 constexpr std::size_t kMaxLoggedForeignPeers = 64;
 
@@ -58,7 +58,8 @@ void logForeignPeers(httplib::Server& http, const rafthttp::Config& own) {
     own.logger(raft::Level::Warning,
                text("rejected replica ", raft::hex(*id), " at ", request.remote_addr,
                     ", which belongs to another cluster; if a founder has lost its "
-                    "directory, save its new one, and add it again with Options::joins"));
+                    "directory, move its new one aside, and add it again with "
+                    "Options::joins"));
   });
 }
 
@@ -331,8 +332,9 @@ std::string start(const Options& options, Adapter& adapter, const raft::Logger& 
 
 std::string describeFailure(const Options& options, Error error) {
   if (error == rafthttp::Errc::MemberRemoved) {
-    return text(options.url, " was removed from the cluster; never open ",
-                options.directory, " again, and save it until the cluster has a backup");
+    return text(
+        options.url, " was removed from the cluster; never open ", options.directory,
+        " again, and move it aside until the cluster is known to have every write");
   }
   if (error == std::errc::device_or_resource_busy) {
     return text(options.directory,
@@ -342,7 +344,8 @@ std::string describeFailure(const Options& options, Error error) {
                         error == std::errc::illegal_byte_sequence;
   return text(options.directory, ": ", error.message(), "; ",
               isDamage ? kReplace
-                       : "check the path, its permissions and the free disk space, and "
+                       : "check the path, the permissions of the directory and of its "
+                         "files, and the free disk space, and "
                          "open the replica again");
 }
 

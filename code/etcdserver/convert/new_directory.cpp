@@ -82,7 +82,8 @@ MaybeProblem NewDirectory::check(const std::vector<std::string>& others) const {
   const auto directory = fs::openDirectory(target_);
   const auto names = directory ? (*directory)->names() : directory.error();
   if (names && !names->empty()) {
-    return Problem{text(label_, " is not empty"), "give a new directory"};
+    return Problem{text(label_, " is not empty: it contains ", names->front()),
+                   "give a new directory"};
   }
   if (!names && names.error() != std::errc::no_such_file_or_directory) {
     return Problem{text(label_, ": ", names.error().message()),
@@ -92,7 +93,7 @@ MaybeProblem NewDirectory::check(const std::vector<std::string>& others) const {
   if (std::filesystem::exists(std::filesystem::symlink_status(temporary_, ignored))) {
     return Problem{
         text(temporary_.string(), " exists, so another conversion has not finished"),
-        "if that conversion is no longer running, delete this incomplete directory"};
+        "if that conversion is no longer running, move this incomplete directory aside"};
   }
   return std::nullopt;
 }

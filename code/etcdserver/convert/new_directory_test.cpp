@@ -78,7 +78,7 @@ TEST_F(ConvertNewDirectory, RejectsTargetsThatOverlapTheSourceOrAreInUse) {
   EXPECT_THAT(objectionTo("full/../source/new"), HasSubstr("is inside"));
   EXPECT_THAT(objectionTo("link/new"), HasSubstr("is inside"));
   EXPECT_THAT(objectionTo(""), HasSubstr("contains"));
-  EXPECT_THAT(objectionTo("full"), HasSubstr("is not empty"));
+  EXPECT_THAT(objectionTo("full"), HasSubstr("is not empty: it contains "));
   EXPECT_THAT(objectionTo("file"), HasSubstr("Not a directory"));
   EXPECT_EQ(objectionTo("source2"), "");
 }

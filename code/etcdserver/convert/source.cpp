@@ -137,8 +137,9 @@ MaybeProblem completeHardState(const std::string& logPath, Source& source) {
 
 Problem damaged(const std::string& what) {
   return {what,
-          "save this directory, then remove this member from its cluster and add it "
-          "again with an empty directory; if it is the only member, restore a backup"};
+          text("if the other members have a quorum, ", raftdaemon::rejoinAdvice(false),
+               "; otherwise keep all directories and run `snapshot restore` on an intact "
+               "member or database file or, if there is none, on a backup")};
 }
 
 Problem unreadable(const std::string& path, Error why) {

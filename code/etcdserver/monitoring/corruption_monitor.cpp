@@ -105,9 +105,9 @@ void CorruptionMonitor::checkAtStart() {
   if (corrupt == std::vector{self}) {
     raftdaemon::failPermanently(
         what,
-        "save this directory, because the majority may be wrong; if the peers have the "
-        "right data, remove this member with `etcdctl member remove`, and add it again "
-        "with an empty data directory");
+        "keep this directory, because the majority may be wrong; if the peers have the "
+        "right data, move the directory aside, remove this member with `etcdctl member "
+        "remove`, and add it again with an empty data directory");
   }
   if (corrupt == std::vector{raft::kNone}) {
     raftdaemon::fail(what,

@@ -323,9 +323,10 @@ std::string describe(const Damage& damage, const std::string& path) {
 
 std::string remedyFor(fs::Directory& directory, const std::string& path) {
   std::string remedy =
-      "nothing was changed; save this directory; if the other members have a quorum, "
-      "remove this member and add it again with an empty directory; otherwise run "
-      "`snapshot restore` on a backup";
+      "nothing was changed; keep this directory until the cluster is known to have every "
+      "write; if the other members have a quorum, move it aside, remove this member and "
+      "add it again with an empty directory; otherwise run `snapshot restore` on the "
+      "directory of an intact member or, if there is none, on a backup";
   auto files = snapshotFilesIn(directory);
   for (; files && !files->empty(); files->pop_back()) {
     const SnapshotFile& file = files->back();

@@ -123,12 +123,12 @@ base::Error errorOf(Unsupported why) {
 
 std::string remedyForUnsupported(base::Error why) {
   if (why == errorOf(Unsupported::V2Keys)) {
-    return "remove this member; to try again, delete the v2 keys, run etcd without "
-           "--enable-v2, and wait until its snapshots have replaced the log";
+    return "remove this member; to try again, move the v2 keys to the v3 API, run etcd "
+           "without --enable-v2, and wait until its snapshots have replaced the log";
   }
   if (why == errorOf(Unsupported::NewerCluster)) {
-    return "replace this member with etcd, or with a newer release of raftetcd; save its "
-           "directory first";
+    return "replace this member with etcd, or with a newer release of raftetcd; move its "
+           "directory aside first";
   }
   return "";
 }

@@ -1,0 +1,59 @@
+// Detects that the data of a running member has been deleted, and keeps the member
+// running, because its memory may be the last copy of the data.
+//
+// Writes to a deleted file succeed, so the member itself would notice nothing until its
+// next snapshot or log segment, and would then stop with an error.
+//
+// etcd exits instead, when purge.go in client/pkg/fileutil cannot list a directory.
+// Tested by raftdaemon/deleted_data_test.cpp and `./book test --only remedies`.
+#pragma once
+
+#include <memory>
+#include <optional>
+#include <set>
+#include <string>
+#include <vector>
+
+#include "csp/thread_safety.hpp"
+#include "fs/directory.hpp"
+#include "raftdaemon/flags.hpp"
+
+namespace raftdaemon {
+
+/// A data directory that remembers which files the member has stored in it. If another
+/// program deletes those files or the whole directory, the member can still start
+/// segments, save snapshots and purge old files. A file that is created in a deleted
+/// directory discards its contents. Any thread may call any function.
+class WatchedDirectory final : public fs::Directory {
+ public:
+  explicit WatchedDirectory(std::unique_ptr<fs::Directory> inner);
+
+  /// Returns the name of a file that the next start needs, and that another program has
+  /// deleted or replaced. The member's log must be open. This function holds no lock
+  /// while it waits for the disk, so it delays no write.
+  std::optional<std::string> findDeletedFile();
+
+  /// Also lists the segments that another program has deleted.
+  fs::Result<std::vector<std::string>> names() const override;
+  fs::Result<fs::FilePtr> open(const std::string& name) override;
+  fs::Result<fs::FilePtr> create(const std::string& name) override;
+  fs::Error rename(const std::string& from, const std::string& to) override;
+  fs::Error remove(const std::string& name) override;
+  fs::Error sync() override;
+
+ private:
+  std::vector<std::string> findMissingFiles();
+  void remember(const std::string& name);
+  bool forget(const std::string& name);
+  std::set<std::string> stored() const;
+
+  const std::unique_ptr<fs::Directory> inner_;
+  mutable csp::AnnotatedMutex lock_;
+  // A name is added after its file appears, and is erased before the member removes it.
+  std::set<std::string> stored_ RAFT_GUARDED_BY(lock_);
+};
+
+/// Returns the log line, with its remedy, for the deleted file `name`.
+std::string describeDeletion(const Flags& flags, const std::string& name);
+
+}  // namespace raftdaemon

@@ -1,0 +1,160 @@
+// A member's storage on a real directory, whose files another program deletes.
+#include "raftdaemon/deleted_data.hpp"
+
+#include <gtest/gtest.h>
+
+#include <filesystem>
+#include <memory>
+#include <string>
+#include <utility>
+#include <vector>
+
+#include "fs/posix.hpp"
+#include "fs/replace.hpp"
+#include "raftdaemon/child_process_test.hpp"
+#include "server/storage/data_directory.hpp"
+#include "snap/disk_storage.hpp"
+
+namespace raftdaemon::test {
+namespace {
+
+// Forwards to a directory, and runs an action once, before the next listing.
+class InterruptedListing final : public fs::Directory {
+ public:
+  explicit InterruptedListing(Action& action) : action_(action) {}
+
+  fs::Result<std::vector<std::string>> names() const override {
+    if (const Action action = std::exchange(action_, nullptr)) action();
+    return inner_->names();
+  }
+  fs::Result<fs::FilePtr> open(const std::string& name) override {
+    return inner_->open(name);
+  }
+  fs::Result<fs::FilePtr> create(const std::string& name) override {
+    return inner_->create(name);
+  }
+  fs::Error rename(const std::string& from, const std::string& to) override {
+    return inner_->rename(from, to);
+  }
+  fs::Error remove(const std::string& name) override { return inner_->remove(name); }
+  fs::Error sync() override { return inner_->sync(); }
+
+ private:
+  const std::unique_ptr<fs::Directory> inner_ = *server::makeDirectory("d");
+  Action& action_;
+};
+
+class DeletedData : public testing::Test {
+ protected:
+  DeletedData() {
+    EXPECT_FALSE(fs::replaceFile(directory_, "identity", "1"));
+    advance();
+  }
+
+  // Fills several segments and saves several snapshots, which purges the older files.
+  void advance() {
+    for (int round = 0; round < 4; ++round) {
+      for (int entry = 0; entry < 3; ++entry) {
+        ++index_;
+        const raftpb::Entries entries = {
+            {.term = 1, .index = index_, .data = std::string(kSegmentBytes / 2, 'x')}};
+        ASSERT_FALSE(storage_.save({.term = 1, .commit = index_}, entries, {}));
+      }
+      const raftpb::SnapshotMetadata at = {.index = index_, .term = 1};
+      const auto write = [](fs::File& file) { return file.write(0, "state"); };
+      ASSERT_FALSE(storage_.saveState(at, write));
+      ASSERT_FALSE(storage_.save({}, {}, {.metadata = at}));
+    }
+  }
+
+  // Returns the paths of the files whose names end with `suffix`, oldest first.
+  static std::vector<std::string> pathsOf(const std::string& suffix) {
+    std::vector<std::string> paths;
+    const auto names = (*fs::openDirectory("d"))->names();
+    for (const std::string& name : *names) {
+      if (name.ends_with(suffix)) paths.push_back("d/" + name);
+    }
+    return paths;
+  }
+
+  std::string deletedPath() {
+    const auto name = directory_.findDeletedFile();
+    return name ? "d/" + *name : "nothing";
+  }
+
+  // The report must last, and the storage must keep working.
+  void expectLastingReport() {
+    EXPECT_NE(deletedPath(), "nothing");
+    advance();
+    EXPECT_NE(deletedPath(), "nothing");
+  }
+
+  static constexpr std::size_t kSegmentBytes = 4096;
+  const WorkingFolder folder_;
+  Action beforeListing_;
+  WatchedDirectory directory_{std::make_unique<InterruptedListing>(beforeListing_)};
+  snap::DiskStorage storage_ = *snap::DiskStorage::create(directory_, "", kSegmentBytes);
+  raft::Index index_ = 0;
+};
+
+TEST_F(DeletedData, ADeletedDirectoryIsReported) {
+  std::filesystem::remove_all("d");
+  expectLastingReport();
+  EXPECT_EQ(filesIn("."), "");
+}
+
+TEST_F(DeletedData, DeletedFilesAreReported) {
+  for (const std::string& path : pathsOf("")) std::filesystem::remove(path);
+  expectLastingReport();
+}
+
+TEST_F(DeletedData, ADirectoryThatWasCreatedAgainIsReportedAndNotWrittenTo) {
+  std::filesystem::remove_all("d");
+  std::filesystem::create_directory("d");
+  expectLastingReport();
+  EXPECT_EQ(filesIn("d"), "");
+}
+
+TEST_F(DeletedData, ASegmentThatWasReplacedWithItsCopyIsReported) {
+  const std::string segment = pathsOf(".wal").back();
+  std::filesystem::copy(segment, "copy");
+  std::filesystem::rename("copy", segment);
+  EXPECT_EQ(deletedPath(), segment);
+}
+
+TEST_F(DeletedData, EachNeededFileIsReportedUntilItIsPutBack) {
+  for (const char* suffix : {".wal", ".snap", ".snap.db", "identity"}) {
+    const std::string path = pathsOf(suffix).back();
+    std::filesystem::rename(path, "aside");
+    EXPECT_EQ(deletedPath(), path);
+    std::filesystem::rename("aside", path);
+    EXPECT_EQ(deletedPath(), "nothing");
+  }
+}
+
+TEST_F(DeletedData, ARenamedDirectoryIsNotReported) {
+  std::filesystem::rename("d", "renamed");
+  EXPECT_EQ(deletedPath(), "nothing");
+  std::filesystem::create_directory("d");
+  advance();
+  EXPECT_EQ(deletedPath(), "nothing");
+}
+
+TEST_F(DeletedData, FilesThatNoStartNeedsAreNotReported) {
+  for (const char* suffix : {".wal", ".snap", ".snap.db"}) {
+    std::filesystem::remove(pathsOf(suffix).front());
+  }
+  EXPECT_EQ(deletedPath(), "nothing");
+  advance();
+}
+
+// The writes would deadlock if the search held a lock while it waits for the disk.
+TEST_F(DeletedData, APurgeDuringASlowSearchIsNotReported) {
+  const std::string segment = pathsOf(".wal").back();
+  beforeListing_ = [this] { advance(); };
+  EXPECT_EQ(deletedPath(), "nothing");
+  EXPECT_FALSE(std::filesystem::exists(segment));
+}
+
+}  // namespace
+}  // namespace raftdaemon::test
