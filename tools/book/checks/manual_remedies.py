@@ -115,6 +115,7 @@ def restore_in_place(sandbox: Sandbox) -> None:
     sandbox.close()
     sandbox.shell("raftetcd snapshot restore backup.db --data-dir new")
     sandbox.rejected(["mv", sandbox.folder / "new/member", member.folder], "member", member.folder)
+    (member.folder / ".keep").touch()
     sandbox.shell(
         "\n".join(_commands(sandbox, BACKUP, "Restoring into the member's own directory"))
     )
@@ -156,6 +157,20 @@ def forced_cluster(sandbox: Sandbox, program: str) -> None:
     new = sandbox.member(program, "two", "two.new", NAMES[1:3])
     new.command += JOINS
     members.begin([new])
+
+
+def forced_by_mistake(sandbox: Sandbox, program: str) -> None:
+    """A member that lags is forced, so only the members that it removes have the last write."""
+    one, two, three = sandbox.filled(program, size=3)
+    three.end(signal.SIGTERM)
+    members.await_leader([one, two])
+    put(one, f"k{KEYS}", f"value{KEYS}")
+    three.command.append("--force-new-cluster")
+    members.begin([three])
+    wait_until(lambda: "permanently removed" in members.exit_message(one), "one has stopped")
+    require("move the directory aside" in members.exit_message(one), "the directory is not kept")
+    sandbox.close()
+    sandbox.restore_by(f"{program} snapshot restore {one.folder.name}", program, KEYS + 1)
 
 
 def lost_majority(sandbox: Sandbox, program: str) -> None:

@@ -260,7 +260,8 @@ def interrupted_restore(sandbox: Sandbox, program: str) -> None:
     for command in (new.command, [*new.command, *JOINS], restore):
         message = sandbox.rejected(command, "is incomplete", new.folder)
     _rejected_as_source(sandbox, program, new.folder, "is incomplete")
-    shutil.rmtree(re.findall(r"delete (.+), and run the restore again", message)[0])
+    [incomplete] = re.findall(r"move (.+) aside, and run the restore again", message)
+    shutil.move(incomplete, sandbox.folder / "aside")
     require(process.run(restore, timeout=TIMEOUT).ok, "the second restore has failed")
     sandbox.start_restored(new)
 
@@ -351,6 +352,65 @@ def new_name_and_address(sandbox: Sandbox, program: str) -> None:
         member.command.remove(FORCE)
         members.begin([member])
         require_keys(member)
+
+
+def one_member_restored(sandbox: Sandbox, program: str) -> None:
+    """The first advice must not lead to a second cluster beside the running one."""
+    one, two, three = sandbox.filled(program, size=3)
+    backup = sandbox.backup(one)
+    three.end(signal.SIGKILL)
+    alone = sandbox.member(program, "four", three.folder.name)
+    same_url = sandbox.member(program, "three", three.folder.name)
+    for flags in (alone.command[1:], same_url.command[1:], three.command[1:]):
+        three.folder.rename(sandbox.folder / f"aside{len(list(sandbox.folder.iterdir()))}")
+        sandbox.shell(f"{program} snapshot restore", backup, *flags)
+        message = sandbox.rejected(three.command, "belongs to another member", three.folder)
+        first_advice = re.split("; only if", message)[0]
+        is_safe = FORCE not in first_advice and "stop the members" not in first_advice
+        require(is_safe and "replace the member" in first_advice, f"unsafe advice: {message}")
+    replacing.replace(three, three.folder, [one, two])
+    require_keys(three)
+
+
+def _await_deletion_errors(member: Member, count: int) -> list[str]:
+    def errors() -> list[str]:
+        log = member.log.read_text(encoding="utf-8")
+        return re.findall(r"ERROR .* has been deleted: .*", log)
+
+    wait_until(lambda: len(errors()) >= count, f"{member.name} has reported the deletion")
+    return errors()
+
+
+def deleted_data(sandbox: Sandbox, program: str) -> None:
+    """Two clusters of one member lose their directory and their files, and keep writing."""
+    without_directory, without_files = both = [
+        sandbox.member(program, name, name) for name in NAMES[:2]
+    ]
+    for member in both:
+        member.command += ["--snapshot-count", "5"]
+        members.begin([member])
+        put(member, "k0", "value0")
+    shutil.rmtree(without_directory.folder)
+    replacing.empty(without_files.folder)
+    for member in both:
+        _await_deletion_errors(member, 1)
+        for _ in range(70):  # more than a segment, and several snapshots
+            put(member, "filler", "x" * 1_000_000)
+        for number in range(1, KEYS):
+            put(member, f"k{number}", f"value{number}")
+        reported = len(_await_deletion_errors(member, 1))
+        sandbox.shell(suggested(_await_deletion_errors(member, reported + 1)[-1]))
+        member.end(signal.SIGKILL)
+        sandbox.restore_by(f"{program} snapshot restore rescue", program)
+        (sandbox.folder / "rescue").unlink()
+
+
+def deleted_witness_data(sandbox: Sandbox) -> None:
+    witness = sandbox.member("raftwitness", "one", "witness")
+    members.begin([witness])
+    shutil.rmtree(witness.folder)
+    error = _await_deletion_errors(witness, 1)[0]
+    require("from another member" in error, f"a witness has no snapshot to save: {error}")
 
 
 def new_peer_url(sandbox: Sandbox) -> None:

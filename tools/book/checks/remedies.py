@@ -31,6 +31,7 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.backup_without_checksum,
         message_remedies.bumped_revision,
         message_remedies.new_peer_url,
+        message_remedies.deleted_witness_data,
         manual_remedies.restored_by_two_programs,
         manual_remedies.restore_in_place,
         manual_remedies.raftkv_backup,
@@ -48,7 +49,10 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.two_restores,
         message_remedies.help_texts,
         message_remedies.new_name_and_address,
+        message_remedies.one_member_restored,
+        message_remedies.deleted_data,
         manual_remedies.forced_cluster,
+        manual_remedies.forced_by_mistake,
         manual_remedies.lost_majority,
     ]
     found = {scenario.__name__: scenario for scenario in once}

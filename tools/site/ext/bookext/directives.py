@@ -93,6 +93,19 @@ class ForTeachers(Boxed):
         ]
 
 
+class OurServers(SphinxDirective):
+    """The notice at the top of a page of the manual that does not apply to etcd."""
+
+    def run(self) -> list[nodes.Node]:
+        notice = _(
+            "This page describes the servers that this book builds, not etcd itself. "
+            "To repair an etcd member or cluster, see :ref:`etcd-recovery`."
+        )
+        # The class keeps the notice out of the page's description and out of the search.
+        paragraph = make("p", *own(self.state, notice, self.lineno), class_="our-servers")
+        return [nodes.note("", paragraph)]
+
+
 class Aside(Boxed):
     """Beside the text where there is room; in place, behind a labelled box, where there is not."""
 
@@ -293,6 +306,7 @@ def setup(app):
         ("background", Background),
         ("question", Question),
         ("for-teachers", ForTeachers),
+        ("our-servers", OurServers),
         ("aside", Aside),
         ("card", Card),
         ("legend", Legend),

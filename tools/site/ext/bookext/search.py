@@ -43,7 +43,7 @@ SKIPPED = (
 # A result must not reveal an answer, and lists of links do not describe the page itself.
 SKIPPED_CLASSES = {
     *("answer", "hint", "solution", "for-teachers", "on-slide"),
-    *("toctree-wrapper", "api-index", "api-contents", "chapter-needs"),
+    *("toctree-wrapper", "api-index", "api-contents", "chapter-needs", "our-servers"),
 }
 PASSAGES = (nodes.paragraph, nodes.literal_block, nodes.row, nodes.definition_list_item)
 # The pages outside the chapters that teach Raft.

@@ -123,7 +123,7 @@ def test_an_older_copy_of_a_directory_is_rejected_at_every_start(cluster: list[M
     for source in ("has stopped", "/lost-entries"):  # the second start finds the marker file
         done = process.run(two.command, timeout=TIMEOUT_SECONDS)
         assert f"{source}: the log has lost committed entries" in done.tail(1)
-        assert "remove this member and add it again" in done.tail(1)
+        assert "remove the member and add it again" in done.tail(1)
         assert_systemd_does_not_restart(done.code)
     remove_and_add_again(two, [one, three])
     assert request(two, "GET", "/kv/colour") == "blue"
