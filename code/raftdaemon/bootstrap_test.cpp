@@ -110,8 +110,7 @@ TEST(ResolveIdentity, AnUnreadableIdentityPreventsTheStart) {
     std::ignore = fs::replaceFile(start.disk, "identity", "damaged");
   };
   expectStart(kAlone, "new", damage, "exit 65: d/identity is damaged — *only member*");
-  expectStart(kPair, "new", damage,
-              "exit 65: d/identity is damaged — *empty directory\n");
+  expectStart(kPair, "new", damage, "exit 65: d/identity is damaged — *every write\n");
   const auto newer = [](Start& start) {
     std::ignore = fs::replaceFile(start.disk, "identity", "raftkv.9 44 77");
   };
@@ -194,7 +193,7 @@ TEST(ResolveIdentity, AnEmptyDirectoryIsRejectedIfThePeersKnowBetter) {
     start.addPeer({"unix:two", start.founder.clusterId, {self}});
   };
   expectStart(kPair, "new", hasRun,
-              "exit 65: one has been a member before, and d has no log — *directory\n");
+              "exit 65: one has been a member before, and d has no log — *every write\n");
 }
 
 TEST(ResolveIdentity, AFounderWithALogDoesNotAskItsPeersForItsId) {

@@ -214,13 +214,13 @@ TEST(MemberProcess, AMemberThatHasLostEntriesExitsPermanently) {
   };
   expectLike(
       outcomeWithThreads(run),
-      "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — * aside *");
+      "exit 65: *one has stopped: * (this member acknowledged entry 99 *) — * aside, *");
   const auto restart = [] {
     writeFile("d/lost-entries", "evidence\n");
     MemberProcess().start();
   };
   expectLike(outcomeWithThreads(restart),
-             "exit 65: d/lost-entries: * (evidence) — save *");
+             "exit 65: d/lost-entries: * (evidence) — * aside, *");
 }
 
 TEST(MemberProcess, AJoiningMemberTakesItsIdentityAndTheOldestVersionFromItsPeers) {

@@ -453,7 +453,7 @@ TEST(Repair, ReportsEveryFailedDiskCall) {
 
 TEST(Remedy, DoesNotSuggestASnapshotWithoutADatabaseFile) {
   fs::MemoryDisk disk = oracle::diskWith(withSnapshot("", 9));
-  EXPECT_TRUE(remedyFor(disk, "dir").ends_with("`snapshot restore` on a backup"));
+  EXPECT_TRUE(remedyFor(disk, "dir").ends_with("if there is none, on a backup"));
 }
 
 TEST(ShellQuote, QuotesOnlyWordsThatTheShellWouldChange) {
