@@ -46,7 +46,7 @@ def expect(condition: object, problem: str) -> None:
 
 
 def wait_until(condition: Callable[[], object], description: str) -> None:
-    polling.until(condition, f"until {description}", TIMEOUT_SECONDS, "see the logs")
+    polling.until(condition, f"until {description}", TIMEOUT_SECONDS, interval=0.2)
 
 
 class Cluster:
@@ -66,12 +66,7 @@ class Cluster:
 
     def run(self, block: str, member: Member, good: Member | None = None) -> str:
         """Runs a block of the page in a new shell of `member`, and returns its output."""
-        status, output = self.attempt(block, member, good or member)
-        expect(status == 0, f"the block {block} failed on {member.name}:\n{output[-2000:]}")
-        return output
-
-    def attempt(self, block: str, member: Member, good: Member) -> tuple[int, str]:
-        page = blocks()
+        page, good = blocks(), good or member
         self.used |= {"settings", "functions", block}
         settings = {
             "PATH": f"{self.programs}{os.pathsep}{os.environ['PATH']}",
@@ -96,11 +91,13 @@ class Cluster:
         shell = process.beside(["bash", "-c", "\n".join(script)], log)
         self.shells.append(shell)
         finished = re.compile(r"finished: (\d+) (\d+)\n")
-        wait_until(lambda: shell.poll() is not None or finished.search(log.read_text()), block)
+        with suppress(Refusal):  # a timeout is reported as a failure, with the output so far
+            wait_until(lambda: shell.poll() is not None or finished.search(log.read_text()), block)
         found = finished.search(output := log.read_text())
         if found and found[2] != "0":
             self.started[member.name] = shell, int(found[2])
-        return (int(found[1]) if found else 1), output
+        expect(found and found[1] == "0", f"{block} failed on {member.name}:\n{output[-2000:]}")
+        return output
 
     def stop(self, *which: Member, how: signal.Signals = signal.SIGTERM) -> None:
         """Stops members, whether the page or the scenario has started them."""
@@ -139,9 +136,10 @@ class Cluster:
     def status(self, member: Member, name: str) -> int:
         return field(self.ctl(member, "endpoint", "status", "-w", "fields"), name)
 
-    def write(self, member: Member, count: int = 5) -> None:
-        """Makes the next numbered writes, and waits until each is acknowledged."""
-        for self.written in range(self.written + 1, self.written + count + 1):
+    def write(self, member: Member) -> None:
+        """Makes the next five numbered writes, and waits until each is acknowledged."""
+        for _ in range(5):
+            self.written += 1
             self.ctl(member, "put", f"key-{self.written:03}", f"value-{self.written}")
 
     def expect_writes(self, last: int, *which: Member) -> None:
