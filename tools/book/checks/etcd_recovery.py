@@ -119,7 +119,7 @@ class Cluster:
             process.live.discard(shell)
 
     def try_ctl(self, member: Member, *words: str | Path) -> process.Done:
-        command = ["env", "-i", self.programs / "etcdctl", "--endpoints", member.client]
+        command = ["env", "-i", str(self.programs / "etcdctl"), "--endpoints", member.client]
         return process.run([*command, *words], timeout=TIMEOUT_SECONDS)
 
     def ctl(self, member: Member, *words: str | Path) -> str:
