@@ -168,11 +168,12 @@ std::string describeDeletion(const Flags& flags, const std::string& name) {
   }
   const std::vector<std::string> urls = urlsIn(flags.advertiseClientUrl);
   const std::string url = urls.empty() ? "URL" : urls.front();
+  // etcdctl rejects --endpoints if the operator's shell has set the variable.
   const std::string save =
       programOf(flags) == Program::Kv
           ? base::text("curl -f -o rescue ", server::shellQuote(url + "/snapshot"))
-          : base::text("etcdctl --endpoints ", server::shellQuote(url),
-                       " snapshot save rescue");
+          : base::text("ETCDCTL_ENDPOINTS=", server::shellQuote(url),
+                       " etcdctl snapshot save rescue");
   return base::text(what, " — do not stop this member, because its memory may be the ",
                     "last copy; save a snapshot now with `", save, "`; then replace the ",
                     "member, or restore that snapshot if no other member has the data");
