@@ -103,7 +103,7 @@ class OurServers(SphinxDirective):
         )
         # The class keeps the notice out of the page's description and out of the search.
         paragraph = make("p", *own(self.state, notice, self.lineno), class_="our-servers")
-        return [nodes.note("", paragraph)]
+        return [make("div", paragraph, class_="admonition note")]
 
 
 class Aside(Boxed):
