@@ -16,6 +16,7 @@
 #endif
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/fatal.hpp"
+#include "raftdaemon/permissions.hpp"
 #include "raftdaemon/systemd.hpp"
 #include "rafthttp/client_pool.hpp"
 #include "rafthttp/format.hpp"

@@ -12,6 +12,7 @@
 #include "raftdaemon/bootstrap.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "raftdaemon/owner.hpp"
+#include "raftdaemon/permissions.hpp"
 #include "server/recovery/backup.hpp"
 #include "server/recovery/shell_quote.hpp"
 #include "server/storage/state_files.hpp"

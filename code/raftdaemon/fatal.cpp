@@ -4,9 +4,8 @@
 #if STAGE >= JOIN_ETCD
 #include <pthread.h>
 #include <sys/resource.h>
-#endif
-#include <unistd.h>
 
+#endif
 #include <algorithm>
 #include <array>
 #include <cerrno>
@@ -14,15 +13,12 @@
 #include <cstdio>
 #include <cstdlib>
 #include <exception>
-#include <filesystem>
 #include <new>
 #include <system_error>
 
-#include "base/text.hpp"
 #include "csp/machine.hpp"
 #include "raftdaemon/log_output.hpp"
 #include "rafthttp/format.hpp"
-#include "server/recovery/shell_quote.hpp"
 
 namespace raftdaemon {
 namespace {
@@ -112,21 +108,6 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
   };
   const auto* const found = std::ranges::find_if(kRemedies, isIt);
   return found == kRemedies.end() ? otherwise : found->remedy;
-}
-
-std::string remedyForFilesIn(const std::string& path, base::Error why,
-                             const std::string& otherwise) {
-  if (why != std::errc::permission_denied) return remedyFor(why, otherwise);
-  std::error_code ignored;
-  for (const auto& each : std::filesystem::directory_iterator(path, ignored)) {
-    if (!each.is_regular_file(ignored)) continue;  // `lost+found` belongs to root
-    if (::euidaccess(each.path().c_str(), R_OK | W_OK) == 0) continue;
-    const std::string all = server::shellQuote(path + "/");
-    return base::text("this user cannot open files such as ", each.path().string(),
-                      "; if the directory is this member's, run `chown -R ", ::geteuid(),
-                      " ", all, " && chmod -R u+rw ", all, "` as root");
-  }
-  return remedyFor(why, otherwise);
 }
 
 std::string rejoinAdvice(bool isAlone) {

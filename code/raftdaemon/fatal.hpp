@@ -31,11 +31,6 @@ void enableFailureTimestamps();
 /// newer data format. Returns `otherwise` for any other error.
 std::string remedyFor(base::Error why, const std::string& otherwise);
 
-/// Like remedyFor, for an error in the data directory `path`. If a permission is missing,
-/// the remedy names a file that this user cannot open, as after a run as root.
-std::string remedyForFilesIn(const std::string& path, base::Error why,
-                             const std::string& otherwise);
-
 /// Returns the remedy for a member whose data is lost or damaged. `isAlone` says whether
 /// it appears to be the cluster's only member.
 std::string rejoinAdvice(bool isAlone);

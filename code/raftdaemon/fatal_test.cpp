@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "raftdaemon/child_process_test.hpp"
+#include "raftdaemon/permissions.hpp"
 #include "wal/error.hpp"
 
 namespace raftdaemon {

@@ -12,6 +12,7 @@
 #include "base/text.hpp"
 #include "csp/select.hpp"
 #include "csp/timer.hpp"
+#include "raftdaemon/deleted_data.hpp"
 #include "raftdaemon/etcd_flags.hpp"
 #include "raftdaemon/help.hpp"
 #if STAGE >= API
@@ -22,6 +23,7 @@
 #if STAGE >= JOIN_ETCD
 #include "raftdaemon/overlooked_data.hpp"
 #endif
+#include "raftdaemon/permissions.hpp"
 #include "raftdaemon/restart.hpp"
 #include "raftdaemon/restore_steps.hpp"
 #if STAGE >= API
@@ -316,10 +318,8 @@ server::Server& Process::start(server::Application& application) {
   startupListener_.emplace(flags);
   checkClientPorts(flags);
 
-  auto watched =
+  directory_ =
       std::make_unique<WatchedDirectory>(withSnapshotLog(std::move(directory_), log_));
-  watched_ = watched.get();
-  directory_ = std::move(watched);
   server_ =
       startServer(flags, *directory_, application, signal_, log_, *startupListener_);
   log_->knows([&server = *server_, first = log_->members()] {
@@ -352,8 +352,9 @@ void Process::run(raftnet::HttpServer::Handle api) {
   const raft::Logger logger = [this](auto level, auto& line) { (*log_)(level, line); };
   const std::chrono::milliseconds maxWait(3 * flags.electionTimeout);
   csp::Thread notifier([&] { notifySystemdWhenReady(*server_, maxWait, logger); });
+  auto& watched = dynamic_cast<WatchedDirectory&>(*directory_);  // see start()
   const auto stopWatching = csp::Channel<csp::Unit>::make(1, "stop watching");
-  csp::Thread watcher([&] { reportDeletedData(flags, *watched_, *log_, stopWatching); });
+  csp::Thread watcher([&] { reportDeletedData(flags, watched, *log_, stopWatching); });
 
   const auto failToAccept = [this](Error why) -> Error {
     fail(text(flags.name, " cannot accept connections: ", why.message()),

@@ -15,7 +15,6 @@
 
 #include "csp/channel.hpp"
 #include "fs/directory.hpp"
-#include "raftdaemon/deleted_data.hpp"
 #include "raftdaemon/flags.hpp"
 #include "raftdaemon/listeners.hpp"
 #include "raftdaemon/log_lines.hpp"
@@ -68,7 +67,6 @@ class Process {
   const csp::RecvChannel<csp::Unit> signal_;
   const std::shared_ptr<LogLines> log_;
   std::unique_ptr<fs::Directory> directory_;
-  WatchedDirectory* watched_ = nullptr;             // is `directory_` after start()
   fs::FilePtr lock_;                                // locks the directory
   std::optional<StartupListener> startupListener_;  // from start() to run()
   PeerServers peers_;
