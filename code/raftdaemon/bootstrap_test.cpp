@@ -110,8 +110,7 @@ TEST(ResolveIdentity, AnUnreadableIdentityPreventsTheStart) {
     std::ignore = fs::replaceFile(start.disk, "identity", "damaged");
   };
   expectStart(kAlone, "new", damage, "exit 65: d/identity is damaged — *only member*");
-  expectStart(kPair, "new", damage,
-              "exit 65: d/identity is damaged — *empty directory\n");
+  expectStart(kPair, "new", damage, "exit 65: d/identity is damaged — *every write\n");
   const auto newer = [](Start& start) {
     std::ignore = fs::replaceFile(start.disk, "identity", "raftkv.9 44 77");
   };
@@ -126,9 +125,9 @@ TEST(ResolveIdentity, AStoredIdentityIsUsedUnlessOnlyOtherClustersRespond) {
     start.store(kAdded, true);
     start.addPeer({"unix:two", 0x78, {memberAt(0x44, "one")}});
   };
-  expectStart(
-      kPair, "existing", otherCluster,
-      "exit 1: d belongs to another member*stop the members of the old cluster\n");
+  expectStart(kPair, "existing", otherCluster,
+              "exit 1: d belongs to another member*replace the member*; only if *stop "
+              "the members of the old cluster\n");
   const auto bothClusters = [](Start& start) {
     start.store(kAdded, true);
     start.addPeer({"unix:two", 0x78, {memberAt(0x44, "one")}});
@@ -194,7 +193,7 @@ TEST(ResolveIdentity, AnEmptyDirectoryIsRejectedIfThePeersKnowBetter) {
     start.addPeer({"unix:two", start.founder.clusterId, {self}});
   };
   expectStart(kPair, "new", hasRun,
-              "exit 65: one has been a member before, and d has no log — *directory\n");
+              "exit 65: one has been a member before, and d has no log — *every write\n");
 }
 
 TEST(ResolveIdentity, AFounderWithALogDoesNotAskItsPeersForItsId) {

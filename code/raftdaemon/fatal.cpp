@@ -31,7 +31,8 @@ struct Remedy {
 constexpr const char* kDiskSpace =
     "free some disk space and start again; no data is lost";
 constexpr const char* kSize = "raise the file size limit (ulimit -f) and start again";
-constexpr const char* kWrite = "give this user write access to the directory";
+constexpr const char* kWrite =
+    "give this user write access to the directory and its files";
 constexpr const char* kMount =
     "check the disk, mount the file system read-write, and start again";
 constexpr const char* kFiles = "allow more open files (ulimit -n) and start again";
@@ -43,7 +44,7 @@ constexpr const char* kThreads =
 #if STAGE >= JOIN_ETCD
 constexpr const char* kSkipEntry =
     "restart each etcd with --snapshot-count 1 until it has saved a snapshot, and then "
-    "save this member's directory and replace the member with a new one";
+    "move this member's directory aside and replace the member with a new one";
 
 #endif
 constexpr std::array kRemedies = {Remedy{ENOSPC, kDiskSpace}, Remedy{EDQUOT, kDiskSpace},
@@ -111,8 +112,9 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
 
 std::string rejoinAdvice(bool isAlone) {
   const std::string replace =
-      "save the old directory, then remove the member and add it again with an empty "
-      "directory";
+      "replace the member: move the old directory aside, remove the member and add it "
+      "again with an empty directory, and keep the old one until the cluster is known to "
+      "have every write";
   if (!isAlone) return replace;
   return replace +
          "; if it is the only member, keep its directory and run `snapshot "

@@ -1,7 +1,8 @@
 """The check `etcd-stack`: a Put in a real etcd has the call path that the book draws.
 
 The check runs the commands of the map's goroutine dump as printed, except for their ports.
-It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd.
+It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd, and the
+procedures of "Recovering etcd".
 """
 
 from __future__ import annotations
@@ -13,7 +14,8 @@ import tempfile
 from functools import partial
 from pathlib import Path
 
-from book.checks.outcome import Context, Outcome, broken
+from book.checks import etcd_recovery
+from book.checks.outcome import Context, Outcome, broken, combined
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.cluster import etcds, members
@@ -25,7 +27,6 @@ MAP, CHAPTER = "docs/etcd-map.rst", "chapters/front-door.rst"
 VERSION = etcds.VERSIONS[-1]
 INNERMOST = "node.stepWithWaitOption"
 LOOPS = ("node.run", "raftNode.start.func1", "EtcdServer.run", "fifo.run")
-PORT = re.compile(r"(?<=127\.0\.0\.1:)\d+")
 FRAME = re.compile(r"^(?:\S+/)?[\w%]+\.(\S+)\([^()]*\)$", re.MULTILINE)
 
 
@@ -48,11 +49,12 @@ def check(_: Context) -> Outcome:
             for blocks in symptoms().values()
             for error in terminal.check(blocks, lambda command: run(command).output)
         ]
+        recovery = etcd_recovery.check(Path(folder))
     if errors:
         return broken("\n".join(errors))
     if not done.ok:
         return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
-    return compare(done.output, call_path())
+    return combined([compare(done.output, call_path()), recovery])
 
 
 def symptoms() -> dict[str, list[rst.Directive]]:
@@ -65,17 +67,12 @@ def symptoms() -> dict[str, list[rst.Directive]]:
 
 
 def recipe() -> str:
-    """Returns the commands that precede the section on Delve, with unused ports."""
-    end = (ROOT / MAP).read_text(encoding="utf-8").splitlines().index("In Delve")
-    script = "\n".join(
-        line
-        for block in rst.read(ROOT / MAP, ROOT).directives
-        if block.name == "code-block" and block.line < end
-        for line in block.content
-    )
-    printed = set(PORT.findall(script))
+    """Returns the commands of the map's goroutine dump, with unused ports."""
+    page = rst.read(ROOT / MAP, ROOT).directives
+    script = terminal.script(list(filter(terminal.uses_etcd, page)))
+    printed = set(terminal.PORT.findall(script))
     unused = dict(zip(printed, members.free_ports(len(printed))))
-    return PORT.sub(lambda port: str(unused[port[0]]), script)
+    return re.sub("|".join(printed), lambda port: str(unused[port[0]]), script)
 
 
 def call_path() -> list[str]:
