@@ -16,7 +16,7 @@ from book.etcd_source import checkouts, declarations, older, ranges, references,
 from weave.errors import WeaveError
 from weave.etcd import facts, origins
 from weave.lint import literals
-from weave.pages import rst
+from weave.pages import rst, symptoms
 from weave.story import load
 
 
@@ -79,6 +79,7 @@ def verify(
         for fact, problem in problems.items()
         if problem or (recorded and str(fact) not in recorded)
     ]
+    errors += symptoms.duplicates(symptoms.in_book(root))
     errors += ranges.errors(linked, ranges.recorded(root), rows)
     if not recorded:
         errors.append(f"{facts.RECORD} is not for the pinned commits; run {facts.REWRITE}")

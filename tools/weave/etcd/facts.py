@@ -64,7 +64,7 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             target = str(shown.link)
             words = ("function", target, shown.function) if shown.function else ("link", target)
             yield Fact(words, file, directive.line)
-        elif directive.name == "list-table" and SYMPTOMS_HEADER in directive.content:
+        elif directive.name == "symptom" or SYMPTOMS_HEADER in directive.content:
             yield from _messages(directive, file)
     for literal in page.literals:
         for name in TEST.findall(literal.text):
@@ -76,12 +76,12 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             yield Fact(("call", str(caller.link), caller.function, callee), file, step.line)
 
 
-def _messages(table: rst.Directive, file: str) -> Iterator[Fact]:
+def _messages(entry: rst.Directive, file: str) -> Iterator[Fact]:
     """Yields a fact for each message that is directly followed by a link in parentheses."""
-    text = "\n".join(table.content)
+    text = "\n".join(entry.content)
     for match in LINKED_LITERAL.finditer(text):
         if len(words := match[1].split()) > 1:  # a single word is a metric, a flag or a name
-            line = table.content_line + text.count("\n", 0, match.start())
+            line = entry.content_line + text.count("\n", 0, match.start())
             link = links.parse(rst.Role("etcd", match[2], file, line).target)
             yield Fact(("message", str(link), " ".join(words)), file, line)
 

@@ -19,6 +19,7 @@ RECORD = "chapters/etcd-origins.tsv"
 VARYING = re.compile(
     r"…|\.\.\.|%\w|\[[^\]]*\]|\([^)]*\)|\b\w*\d\w*\b|\b(?:ID|NAME|URL|FILE|PATH|[A-Z])\b"
 )
+PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 COMMAND = re.compile(
     r"\W*\./|b/|--|(etcdctl|etcdutl|kubectl|kubeadm|go|curl|apt-get|GET|PUT|POST|DELETE) "
     r"|(raftetcd|raftkv|etcd) (snapshot|convert|--)|\w+-\w+ \w+="

@@ -14,7 +14,7 @@ PIECE = re.compile(
     r"|\*(?P<emphasis>[^*\s](?:[^*]*[^*\s])?)\*"
 )
 TITLED = re.compile(r"(.*?)\s*<([^<>]+)>")
-PROSE_ROLES = ("term", "doc", "ref", "paper", "issue", "inv")  # roles whose title is prose
+PROSE_ROLES = ("term", "doc", "ref", "paper", "issue", "inv", "symptom")  # their title is prose
 
 
 def with_escaped_spaces(text: str) -> str:

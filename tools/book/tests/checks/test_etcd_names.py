@@ -111,20 +111,43 @@ def test_the_message_of_a_symptom_must_be_at_its_link(etcd, tmp_path):
         '// lost %s at index\nlog("lost %s at " + "index %d")\nreturn ErrLost\n'
         'var ErrLost = errors.New("lost at term")\n'
     )
-    table = """.. list-table::
+    entry = """.. symptom:: lost-message
 
-   * - What you see
-   * - ``lost MsgApp at
-       index 12``
-       (:etcd:`etcd's log <log.go#L2>`)
+   ``lost MsgApp at
+   index 12``
+   (:etcd:`etcd's log <log.go#L2>`)
+
+   :Cause: The network.
+   :Remedy: Wait.
 """
-    reworded = table.replace("index", "term")
-    assert etcd_names.verify(tmp_path, stated(table), etcd, rewrite=True).ok
-    assert "log.go#L1 has no `lost`" in problems(etcd, table.replace("#L2", "#L1"))[0]
+    reworded = entry.replace("index", "term")
+    assert etcd_names.verify(tmp_path, stated(entry), etcd, rewrite=True).ok
+    assert "log.go#L1 has no `lost`" in problems(etcd, entry.replace("#L2", "#L1"))[0]
     assert "log.go#L2 has no `at term`" in problems(etcd, reworded)[0]
     assert not problems(etcd, reworded.replace("#L2", "#L3"))
-    assert etcd_names.verify(tmp_path, stated(table), None).ok
-    assert "a.rst:4: `message" in etcd_names.verify(tmp_path, stated(reworded), None).log
+    assert etcd_names.verify(tmp_path, stated(entry), None).ok
+    assert "a.rst:3: `message" in etcd_names.verify(tmp_path, stated(reworded), None).log
+
+
+@pytest.mark.parametrize(
+    "name, title, problem",
+    [
+        ("lost", "Nothing works.", "name `lost`"),
+        ("other", "``etcdserver: lost at 7, sorry`` (Go)", "message `lost at … sorry`"),
+        ("other", "After ``lost at …, sorry``, nothing works.", ""),
+        ("other", "``etcd_server_has_leader`` (a metric) is 0.", ""),
+    ],
+)
+def test_two_entries_may_not_share_a_name_or_a_message(tmp_path, name, title, problem):
+    entry = ".. symptom:: {}\n\n   {}\n\n   :Cause: ``no cause`` (Go)\n   :Remedy: Wait.\n"
+    first = "``etcd_server_has_leader`` (a metric)\n\n   ``lost at …, sorry`` (Go)"
+    (tmp_path / "chapters").mkdir()
+    (tmp_path / "chapters/a.rst").write_text(entry.format("lost", first))
+    (tmp_path / "chapters/b.rst").write_text(entry.format(name, title))
+    facts.record(tmp_path, ["name maxBatch"])
+    log = etcd_names.verify(tmp_path, [], None).log
+    wanted = f"chapters/b.rst:1: the entry at chapters/a.rst:1 already has the {problem};"
+    assert log.startswith(wanted) if problem else not log
 
 
 def test_names_are_looked_up_in_the_source(etcd):

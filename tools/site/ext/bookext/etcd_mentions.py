@@ -33,7 +33,6 @@ OPENS_SENTENCE = 2.0  # added if the name is the subject of its sentence
 SUBJECT = 6.0  # added to a chapter that lists the name among its terms
 IN_FLAG_LIST = 1.5  # a flag's description says more than one mention in passing
 ON_TOPIC = 4.0  # added to a section whose anchor or page has all of a flag's words in its name
-PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 FLAGS_PAGE = "docs/reference/flags"
 MESSAGES_PAGE = "docs/reference/messages"  # its remedies use flags without explaining them
 REVIEW_SECTIONS = {"summary", "self-check", "exercises", "references"}
@@ -53,9 +52,8 @@ class Name:
     @property
     def short(self) -> str:
         """A method's name without its receiver, or an error without its package's prefix."""
-        return (
-            self.text.rpartition(".")[2] if self.kind == "function" else PREFIX.sub("", self.text)
-        )
+        is_function = self.kind == "function"
+        return self.text.rpartition(".")[2] if is_function else origins.PREFIX.sub("", self.text)
 
 
 @dataclass(frozen=True)
@@ -161,7 +159,9 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
                 if text not in linked_by_text:
                     continue  # one of our functions, which only shares its name with etcd's
                 weight = IN_OUR_CODE
-        if any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
+        if any("symptom" in parent for parent in _ancestors(literal)):
+            pass  # an entry's title and fields begin with a name without explaining it
+        elif any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
             weight *= 1 if "symptoms" in anchors else IN_TABLE
         elif len(sections) == 1 and any("in_etcd" in parent for parent in _ancestors(literal)):
             weight *= IN_TABLE  # a chapter's first block lists what its steps explain

@@ -48,6 +48,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         source.append(part_page(part.number))
         source += [f"chapters/{c.slug}" for c in story.chapters if c.part == part.number]
     operate = (
+        "docs/troubleshooting-etcd",
         FORK,
         *_in("chapters", "majorities elections handing-over snapshots-and-compaction"),
         part_page(4),
