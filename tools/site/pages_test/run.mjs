@@ -333,6 +333,17 @@ later("a search result leads to its passage, marked and unfolded", async () => {
   return text.includes("repeated request") ? "" : `the marked passage is ${text}`;
 });
 
+later("search leads from a very long pasted line to its entry in Symptoms", async () => {
+  const { page, close } = await open("docs/troubleshooting-etcd.html");
+  const fields = { error: "etcdserver: requested lease not found", stack: "a.go:7 ".repeat(10000) };
+  await page.locator(".sidebar-search").fill(JSON.stringify(fields));
+  await page.locator(".sidebar-search").press("Enter");
+  await page.locator("#search-results li > a").first().click();
+  const title = await page.locator(".symptom:target > .symptom-title").innerText();
+  await close();
+  return title.includes(fields.error) ? "" : `the entry is ${title}`;
+});
+
 later("404 at any depth", async () => {
   const { page, complaints, close } = await open("404.html");
   const bad = await page.evaluate(

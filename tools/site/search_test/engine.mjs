@@ -7,6 +7,7 @@ const SCRIPTS = [
   "search/words",
   "search/query",
   "search/names",
+  "search/pasted",
   "search/sections",
   "search/ranking",
 ];

@@ -64,16 +64,18 @@ for (const [query, wanted] of [
 const site = process.env.BOOK_SITE ?? "build/site";
 const built = searchOf(site);
 
-for (const query of [
-  "becomeLeader",
-  "--snapshot-count",
-  "leader failed to send out heartbeat on time",
-])
+for (const query of ["becomeLeader", "--snapshot-count"])
   test(`the site's search leads from ${query} to a section that explains it`, () => {
     const [{ record, anchor }] = built.search(query).pages;
     assert.ok(record.sections.find((section) => section.anchor === anchor).text.includes(query));
     assert.doesNotMatch(anchor, /^(exercises|self-check|references)$/);
   });
+
+test("the index of etcd leads a message to its entry in Symptoms", () =>
+  assert.equal(
+    built.names.places("requested lease not found")[0],
+    "chapters/leases.html#symptom-lease-not-found",
+  ));
 
 test("the site's search finds 98 % of the index's entries in one of their sections", (t) => {
   const { names } = globalThis.SEARCH_INDEX;

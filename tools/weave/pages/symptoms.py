@@ -12,7 +12,7 @@ from weave.etcd import origins
 # The directive, and its paragraphs before the first field.
 HEAD = re.compile(r"^\.\. symptom:: +(\S+)\n((?:\n| +(?!:Cause:)\S.*\n)*)", re.MULTILINE)
 LITERAL = re.compile(r"``([^`]+)``( \()?")
-SOURCE = re.compile(r" \((?:[^()`]|`[^`]*`)*`(?:__)?[^()`]*\)")  # parentheses with a link
+SOURCE = re.compile(r" \([^()]*(?::etcd:|`__)[^()]*\)")  # parentheses with a link
 
 
 @dataclass(frozen=True)
@@ -35,7 +35,7 @@ def parse(text: str, file: str) -> Iterator[Entry]:
             for code, has_source in LITERAL.findall(" ".join(found[2].split()))
             if has_source and not re.fullmatch(r"--\S+|(etcd|grpc|process)_\S+", code)
         )
-        title = SOURCE.sub("", first).replace("``", "")
+        title = SOURCE.sub("", first).replace("``", "").rstrip(".")
         yield Entry(found[1], title, messages, file, text.count("\n", 0, found.start()) + 1)
 
 

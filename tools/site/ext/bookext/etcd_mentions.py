@@ -15,10 +15,12 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
+from bookext import symptoms
 from bookext.subheadings import divided
 from weave.etcd import links, origins
 from weave.etcd.origins import Origin
 from weave.pages import flags
+from weave.pages.symptoms import spelling
 from weave.sphinx_ext import base
 
 FLAG = re.compile(r"(?:etcd\w* (?:[a-z-]+ )*)?(--[a-z][a-z0-9-]+)(?:[ =].*)?")
@@ -220,6 +222,23 @@ def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, li
     return result
 
 
+def with_symptoms_first(
+    index: dict[Name, list[Location]], owners: list[symptoms.Entry]
+) -> dict[Name, list[Location]]:
+    """Leads each message to its entry in Symptoms, even if a chapter quotes only a part of it."""
+    spellings = [(spelling(message), entry) for entry in owners for message in entry.messages]
+    for name in (name for name in index if name.kind == "message"):
+        text = spelling(name.text)
+        found = {entry for whole, entry in spellings if text == whole}
+        if not found and origins.words_in(name.short) >= MIN_WORDS:
+            found = {entry for whole, entry in spellings if text in whole}
+        if len(found) == 1:
+            (entry,) = found
+            others = [location for location in index[name] if location.page != entry.page]
+            index[name] = [Location(entry.page, entry.anchor, "".join(entry.title)), *others]
+    return index
+
+
 def entries(env: Any, all_flags: bool = False) -> dict[Name, list[Location]]:
     """The index of the chapters that this build has read. The manual's sections also compete for
     a flag. `all_flags` adds the flags that no chapter mentions."""
@@ -235,7 +254,8 @@ def entries(env: Any, all_flags: bool = False) -> dict[Name, list[Location]]:
             manual.append((Name("flag", f"--{flag.name}"), row, weight))
     used = {name for name, _, _ in found}
     found += [mention for mention in manual if all_flags or mention[0] in used]
-    return ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
+    index = ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
+    return with_symptoms_first(index, symptoms.entries(env))
 
 
 def _collect(app: Sphinx, doctree: nodes.document) -> None:

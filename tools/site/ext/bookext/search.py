@@ -18,7 +18,7 @@ from sphinx import addnodes
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from bookext import etcd_mentions, symbols
+from bookext import etcd_mentions, symbols, symptoms
 from bookext.subheadings import divided
 from weave.etcd import origins
 from weave.files import GENERATED, write_if_changed
@@ -70,7 +70,7 @@ def _fragments(node: nodes.Node, in_passage: bool = False) -> Iterator[str]:
     if isinstance(node, SKIPPED) or classes & SKIPPED_CLASSES:
         return
     has_text = any(isinstance(child, nodes.Text) for child in node.children)
-    is_passage = has_text or isinstance(node, PASSAGES) or "question" in classes
+    is_passage = has_text or isinstance(node, PASSAGES) or bool(classes & {"question", "symptom"})
     for child in node.children:
         yield from _fragments(child, in_passage or is_passage)
     if not in_passage:
@@ -173,6 +173,18 @@ def names(app: Sphinx) -> Iterator[Record]:
             yield record | {"names": sorted({name.text, name.short})}
 
 
+def pasted(app: Sphinx) -> Iterator[Record]:
+    """Yields the entries of Symptoms for pasted.js."""
+    for entry in symptoms.entries(app.env):
+        yield {
+            "place": f"{app.builder.get_target_uri(entry.page)}#{entry.anchor}",
+            "audience": entry.audience,
+            "heading": "".join(entry.title),
+            "text": entry.cause,
+            "messages": [origins.fixed_parts(message) for message in entry.messages],
+        }
+
+
 def _is_written(app: Sphinx, docname: str) -> bool:
     """A translated edition reads every page's title, but writes only some of the pages."""
     return app.builder.format == "html" and getattr(app.builder, "writes", bool)(docname)
@@ -197,8 +209,9 @@ def _write_index(app: Sphinx, exception: Exception | None) -> None:
         return
     files = [_stored(app, name) for name in sorted(app.env.found_docs) if _is_written(app, name)]
     listed = ",\n".join(file.read_text(encoding="utf-8") for file in files if file.exists())
-    exact = json.dumps(list(names(app)), separators=(",", ":"))
-    index = f'{{"synonyms":{json.dumps(synonyms(app))},"names":{exact},"records":[\n{listed}\n]}}'
+    lists = {"synonyms": synonyms(app), "names": list(names(app)), "symptoms": list(pasted(app))}
+    head = json.dumps(lists, ensure_ascii=False, separators=(",", ":")).removesuffix("}")
+    index = f'{head},"records":[\n{listed}\n]}}'
     write_if_changed(Path(app.outdir, "searchindex.js"), f"globalThis.SEARCH_INDEX = {index};\n")
 
 

@@ -34,8 +34,9 @@ class Entry:
     name: str
     page: str
     audience: str
-    title: tuple[str, ...]  # prose and code alternate, in the edition's language
     messages: tuple[str, ...]
+    title: tuple[str, ...] = ()  # prose and code alternate, in the edition's language
+    cause: str = ""
 
     @property
     def anchor(self) -> str:
@@ -81,7 +82,7 @@ class Symptom(Boxed):
             label[:] = [nodes.Text(_(label.astext()))]
         forms[0]["classes"].append("symptom-title")
         (source,) = symptoms.parse(f"{self.block_text}\n", self.env.docname)
-        entry = Entry(name, self.env.docname, audience, (), source.messages)
+        entry = Entry(name, self.env.docname, audience, source.messages)
         box = nodes.container("", *forms, fields, classes=["symptom"], ids=[entry.anchor])
         box["symptom"] = vars(entry)
         return [box]
@@ -118,7 +119,8 @@ def _collect(app: Sphinx, doctree: nodes.document) -> None:
     found = app.env.metadata[app.env.docname]["symptoms"] = []
     for box in doctree.findall(nodes.container):
         if "symptom" in box:
-            found.append(Entry(**box["symptom"] | {"title": _title(box[0])}))
+            cause = " ".join(box.next_node(nodes.field_body).astext().split())
+            found.append(Entry(**box["symptom"] | {"title": _title(box[0]), "cause": cause}))
             hint = _("Link to this entry")
             box[0] += raw(f'<a class="headerlink" href="#{box["ids"][0]}" title="{hint}">§</a>')
 

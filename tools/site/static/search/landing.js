@@ -1,11 +1,13 @@
 // Marks, unfolds and shows the passage that a search result has quoted. The result's address has
-// the passage's first words in ?passage=, and its section in the fragment.
+// the passage's first words in ?passage=, and its section in the fragment. Also sends every search
+// form's long queries in the fragment.
 (() => {
   "use strict";
 
   const BLOCKS = "p, pre, li, tr, dt, dd, dl, figcaption, summary, details, div";
   const MOVED_SOLUTION = ".write-it-step .solution"; // repeats the listing that follows it
   const MIN_LETTERS = 12; // of a shortened quotation
+  const MAX_QUERY = 2000; // characters
   const SETTLING_MS = 3000;
   const letters = (text) => text.replace(/\P{L}/gu, ""); // a listing's text also has line numbers
 
@@ -20,6 +22,18 @@
     const half = text.slice(0, text.length / 2);
     return found ?? (half.length >= MIN_LETTERS ? find(section, half) : null);
   }
+
+  // Web servers reject an address of a few kilobytes, but they never receive its fragment.
+  globalThis.searchAddress = (q) => {
+    const parameters = String(new URLSearchParams({ q }));
+    return parameters.length > MAX_QUERY ? `?#${parameters}` : `?${parameters}`;
+  };
+  addEventListener("submit", (event) => {
+    const address = globalThis.searchAddress(event.target.elements.q?.value ?? "");
+    if (!address.includes("#")) return;
+    event.preventDefault();
+    location.assign(new URL(address, event.target.action));
+  });
 
   const wanted = letters(new URLSearchParams(location.search).get("passage") ?? "");
   if (!wanted) return;

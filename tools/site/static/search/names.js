@@ -50,11 +50,13 @@
 
     /** Returns the addresses of the sections that explain the query, the best first. */
     places(query) {
-      const error = ERROR_FIELD.exec(query)?.[1] ?? "";
       const message = /"msg": ?"[^"]*/.exec(query)?.[0] ?? "";
-      const texts = [error, message, query];
-      const found = [this.byName(query), ...texts.map((text) => this.byMessage(text))];
+      const found = [this.byName(query), this.byMessage(message), this.byMessage(query)];
       return (found.find((entries) => entries.length) ?? []).flatMap((entry) => entry.places);
+    }
+
+    placesOfError(query) {
+      return this.byMessage(ERROR_FIELD.exec(query)?.[1] ?? "").flatMap((entry) => entry.places);
     }
 
     /** A single word must match in case too, so that "watch" does not mean the method Watch. */

@@ -117,10 +117,14 @@
   field.addEventListener("input", () => {
     clearTimeout(timer);
     timer = setTimeout(() => {
-      history.replaceState(null, "", `?${new URLSearchParams({ q: field.value })}`);
+      history.replaceState(null, "", globalThis.searchAddress(field.value));
       show(field.value);
     }, TYPING_PAUSE_MS);
   });
-  field.value = new URLSearchParams(location.search).get("q") ?? "";
-  show(field.value);
+  function showAddress() {
+    field.value = new URLSearchParams(location.search || location.hash.slice(1)).get("q") ?? "";
+    show(field.value);
+  }
+  addEventListener("hashchange", () => location.hash.startsWith("#q=") && showAddress());
+  showAddress();
 })();

@@ -8,7 +8,7 @@
 (() => {
   "use strict";
 
-  const { NameSearch, QueryReader } = globalThis;
+  const { NameSearch, PastedSearch, QueryReader } = globalThis;
   const { SectionIndex, sectionsOf } = globalThis.SearchSections;
   const { HAN, spaced, tokens } = globalThis.SearchWords;
 
@@ -211,8 +211,10 @@
   }
 
   class SiteSearch {
-    constructor({ records, synonyms, names = [] }) {
+    constructor({ records, synonyms, names = [], symptoms = [] }) {
       this.names = new NameSearch(names);
+      this.pasted = new PastedSearch(symptoms);
+      this.symptoms = new Map(); // the sections of their results, by address
       const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
       this.entries = records.map((record) => prepared(record, glossary));
@@ -221,6 +223,12 @@
         const sections = entries.flatMap((entry) => entry.sections);
         return [group, new SectionIndex(sections, vocabulary)];
       });
+      for (const symptom of symptoms) {
+        const [url, anchor] = symptom.place.split("#");
+        const [section] = sectionsOf({ sections: [{ ...symptom, anchor }] });
+        const entry = this.entries.find(({ record }) => record.url === url);
+        this.symptoms.set(symptom.place, { ...section, entry });
+      }
       this.reader = new QueryReader(vocabulary, synonyms, (token) => this.suggest(token));
     }
 
@@ -239,7 +247,8 @@
      * the best first. `tokens` are those of the variant that matched, the rarest first, and
      * `passage` is the text that matches them best. Words in double quotes must be adjacent.
      */
-    search(query) {
+    search(typed) {
+      const query = PastedSearch.gist(typed);
       const variants = this.reader.variants(query);
       const quoted = [...query.matchAll(/["“]([^"“”]+)["”]/g)].map(([, text]) =>
         normalized([text]),
@@ -254,32 +263,40 @@
           ? rankSections(index.scored(variants).filter(hasQuoted), records)
           : records.map((hit) => ({ ...hit, section: hit.entry.sections[0] })).filter(hasQuoted);
         let hits = found.filter(({ score }) => score >= CUTOFF * found[0].score);
-        if (isPages) hits = this.withExactFirst(query, withTopicFirst(records[0], hits));
+        if (isPages) hits = this.withExactFirst(typed, withTopicFirst(records[0], hits));
         return [group, hits.slice(0, MAX_RESULTS).map((hit) => described(index, hit))];
       });
       return Object.fromEntries(groups);
     }
 
     /**
-     * Moves the sections that explain an exact name or a pasted message to the front. A chapter
-     * stays first if the query is its subject: a part of its title, or an ordinary word among its
-     * terms that it also uses as a name.
+     * Moves the entries of a pasted line, and the sections that explain an exact name or message,
+     * to the front. A chapter stays first if the query is its subject: a part of its title, or an
+     * ordinary word among its terms that it also uses as a name.
      */
     withExactFirst(query, hits) {
-      const exact = new Map();
-      for (const [url, anchor] of this.names.places(query).map((address) => address.split("#"))) {
+      const found = this.pasted.find(query);
+      const placesOf = (some) => some.map(({ entry }) => entry.place);
+      const addresses = [
+        ...placesOf(found.filter(({ isGeneric }) => !isGeneric)),
+        ...this.names.placesOfError(query),
+        ...placesOf(found),
+        ...this.names.places(query),
+      ];
+      const [exact, wanted] = [new Map(), tokens(PastedSearch.gist(query))];
+      for (const address of addresses) {
+        const [url, anchor] = address.split("#");
         const entry = this.entries.find(({ record }) => record.url === url);
-        const section = entry.sections.find(({ source }) => source.anchor === anchor);
-        if (!exact.has(entry))
-          exact.set(entry, {
-            section: section ?? entry.sections[0],
-            anchor,
-            tokens: tokens(query),
-          });
+        const symptom = this.symptoms.get(address);
+        const section = symptom ?? entry.sections.find(({ source }) => source.anchor === anchor);
+        const hit = { section: section ?? entry.sections[0], anchor, tokens: wanted };
+        if (symptom) exact.set(symptom, { ...hit, isTitle: true });
+        else if (!exact.has(entry)) exact.set(entry, hit);
       }
       const top = hits[0]?.section.entry;
       const phrase = spaced(tokens(query));
       const isSubject =
+        !found.length &&
         !query.trim().startsWith("-") &&
         top?.names.has(phrase) &&
         (top.title.includes(phrase) || (/^[a-z ]+$/.test(query.trim()) && exact.has(top)));

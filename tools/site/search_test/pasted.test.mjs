@@ -1,0 +1,110 @@
+// A pasted line leads to its entry in Symptoms. All lines and their values are made up.
+import assert from "node:assert/strict";
+import test from "node:test";
+import { SiteSearch, searchOf } from "./engine.mjs";
+
+const json = (fields) =>
+  JSON.stringify({ level: "warn", ts: "2026-03-01T10:00:00.1Z", caller: "a/b.go:68", ...fields });
+const RETRY = "retrying of unary invoker failed";
+const STACK = "go.etcd.io/raft/v3.(*raftLog).commitTo(0xc0001a2000)\n\tlog.go:324 +0x131\n";
+const FORMS = {
+  alone: (text) => text,
+  JSON: (msg) => json({ msg, "remote-peer-id": "a1b2c3d4e5f60718" }),
+  journal: (msg) => `Mar 01 10:00:00 host etcd[812]: ${json({ msg })}`,
+  container: (msg) => `2026-03-01T10:00:00.1Z stderr F ${json({ msg })}`,
+  "JSON in JSON": (msg) => JSON.stringify({ log: `${json({ msg })}\n`, stream: "stderr" }),
+  "etcd 3.4": (text) => `2026-03-01 10:00:00.123456 W | etcdserver/api: ${text}`,
+  "a client's error": (text) => json({ msg: RETRY, error: `rpc error: code = 2 desc = ${text}` }),
+  "sorted fields": (error) => JSON.stringify({ error, level: "warn", msg: RETRY }),
+  klog: (text) => `E0301 10:00:00.123456  1 status.go:71] "Unhandled" err=${JSON.stringify(text)}`,
+  "a long stack trace": (text) => `panic: ${text}\n\ngoroutine 7 [running]:\n${STACK.repeat(200)}`,
+  "several lines": (msg) => ["ready", msg, "closing"].map((one) => json({ msg: one })).join("\n"),
+};
+
+const entry = (name, ...messages) => ({
+  place: `page#${name}`,
+  audience: "operators",
+  heading: `The title of ${name}`,
+  text: "A cause.",
+  messages: messages.map((message) => message.split(" … ")),
+});
+const page = (url, text) => ({
+  url,
+  kind: "chapter",
+  title: "",
+  sections: [{ heading: "", text }],
+});
+const engine = new SiteSearch({
+  synonyms: [],
+  records: [page("page", "peer"), page("prose", "The prober found an unknown fault in a peer.")],
+  names: [{ parts: ["key is not provided"], places: ["prose#key"] }],
+  symptoms: [
+    entry("deadline", "context deadline exceeded", RETRY),
+    entry("timed-out", "etcdserver: request timed out"),
+    entry("prober", "prober detected unhealthy status", "check for peer … could not connect"),
+    entry("expired", "x509: certificate has expired"),
+    entry("directory", "cannot access data directory"),
+    entry("denied", "etcdserver: permission denied"),
+    entry("full", "etcdserver: mvcc: database space exceeded"),
+    entry("dropped", "dropping proposal"),
+    entry("limit", "would exceed the limit; dropping proposal"),
+    entry("tocommit", "tocommit … is out of range … Was the raft log corrupted, or lost?"),
+    entry("applied", "applied … is out of range"),
+    entry("term", "received a MsgAppResp message with higher term"),
+    { ...entry("reader", "the record is corrupt"), audience: "stage" },
+  ],
+});
+
+function first(query, search = engine) {
+  const [hit] = search.search(query).pages;
+  return hit && `${hit.record.url}#${hit.anchor ?? ""}`;
+}
+
+const PROBER = "prober detected unhealthy status";
+for (const [rule, query, wanted] of [
+  ["a specific error", json({ msg: PROBER, error: "x509: certificate has expired" }), "expired"],
+  ["an error in front", json({ error: "x509: certificate has expired", msg: PROBER }), "expired"],
+  ["a specific msg", json({ msg: PROBER, error: "context deadline exceeded" }), "prober"],
+  ["two generic texts", json({ msg: RETRY, error: "etcdserver: request timed out" }), "timed-out"],
+  ["a last cause", "check for peer 7 could not connect: x509: certificate has expired", "expired"],
+  ["etcd's message", json({ msg: PROBER, error: "the record is corrupt" }), "prober"],
+  ["a longer message", "7 would exceed the limit; dropping proposal", "limit"],
+  ["Linux's words", "cannot access data directory: mkdir /a: permission denied", "directory"],
+  ["a missing prefix", "Error: database space exceeded", "full"],
+  ["a truncated message", "panic: tocommit(12) is out of range [lastIn", "tocommit"],
+  ["another message type", "7 received a MsgVote message with higher term", "term"],
+  ["an escape", String.raw`{"log":"failed:\ncannot access data directory"}`, "directory"],
+])
+  test(`${rule} finds the right entry`, () => assert.equal(first(query), `page#${wanted}`));
+
+test("a result shows the entry's title and cause, and the line's other entries follow", () => {
+  const { pages } = engine.search(json({ msg: PROBER, error: "context deadline exceeded" }));
+  assert.deepEqual(
+    pages.slice(0, 2).map(({ heading, passage, isTitle }) => [heading, passage, isTitle]),
+    ["prober", "deadline"].map((name) => [`The title of ${name}`, "A cause.", true]),
+  );
+});
+
+test("a server's error without an entry comes before the client's generic message", () =>
+  assert.equal(first(json({ msg: RETRY, error: "etcdserver: key is not provided" })), "prose#key"));
+
+test("a line without an entry searches the text, and its quotation marks ask for nothing", () =>
+  assert.equal(first(json({ msg: "unknown prober fault", rtt: "0s" })), "prose#"));
+
+test("words that several messages share, or that a question only mentions, find no entry", () => {
+  for (const query of ["value 7 is out of range", "why is the prober dropping proposal number one"])
+    assert.deepEqual(engine.pasted.find(query), []);
+});
+
+const built = searchOf(process.env.BOOK_SITE ?? "build/site");
+
+for (const [name, form] of Object.entries(FORMS))
+  test(`every message of the site's entries finds its entry: ${name}`, (t) => {
+    const lines = globalThis.SEARCH_INDEX.symptoms.flatMap(({ place, messages }) =>
+      messages.map((parts) => [parts.join(' 8e9e05c5 ("/a/b": [12, 3]) '), place]),
+    );
+    const missed = lines.filter(([text, place]) => first(form(text), built) !== place);
+    t.diagnostic(`${lines.length - missed.length} of ${lines.length}`);
+    assert.ok(lines.length > 0);
+    assert.deepEqual(missed, []);
+  });
