@@ -75,6 +75,8 @@ def _fragments(node: nodes.Node, in_passage: bool = False) -> Iterator[str]:
         yield from _fragments(child, in_passage or is_passage)
     if not in_passage:
         yield "\n"
+    elif isinstance(node, nodes.field_name):
+        yield ": "
     elif not isinstance(node, nodes.Inline):
         yield " · " if isinstance(node, nodes.entry) else " "
 
