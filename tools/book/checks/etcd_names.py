@@ -14,9 +14,9 @@ from book.common.paths import ROOT
 from book.common.terminal import warn
 from book.etcd_source import checkouts, declarations, older, ranges, references, source
 from weave.errors import WeaveError
-from weave.etcd import facts, origins
+from weave.etcd import facts, origins, symptoms
 from weave.lint import literals
-from weave.pages import rst, symptoms
+from weave.pages import rst
 from weave.story import load
 
 

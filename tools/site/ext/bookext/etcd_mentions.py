@@ -19,8 +19,8 @@ from bookext import symptoms
 from bookext.subheadings import divided
 from weave.etcd import links, origins
 from weave.etcd.origins import Origin
+from weave.etcd.symptoms import spelling
 from weave.pages import flags
-from weave.pages.symptoms import spelling
 from weave.sphinx_ext import base
 
 FLAG = re.compile(r"(?:etcd\w* (?:[a-z-]+ )*)?(--[a-z][a-z0-9-]+)(?:[ =].*)?")

@@ -15,7 +15,7 @@ from sphinx.util.nodes import make_refnode
 
 from bookext.directives import Boxed
 from bookext.nodes import raw
-from weave.pages import symptoms
+from weave.etcd import symptoms
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 

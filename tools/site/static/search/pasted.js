@@ -17,7 +17,7 @@
     /^(etcdserver )?(context (deadline|canceled)|request (timed out|stats)|retrying of)|\beof$/;
 
   const words = (text) => text.toLowerCase().match(/[a-z]+/g) ?? [];
-  const unescaped = (text) => text.replace(/\\+(?:[nrt]|u[\da-f]{4})|\x1b\[[\d;]*m/g, " "); // eslint-disable-line no-control-regex
+  const unescaped = (text) => text.replace(/\\+(?:[nrt]|u[\da-f]{4})|\x1b\[[\d;]*m/g, " ");
 
   /** A message's fixed parts, and each run of its clauses that is long enough to stand for it. */
   function formsOf(parts) {
