@@ -55,8 +55,8 @@ const engine = new SiteSearch({
   ],
 });
 
-function first(query, search = engine) {
-  const [hit] = search.search(query).pages;
+function first(query) {
+  const [hit] = engine.search(query).pages;
   return hit && `${hit.record.url}#${hit.anchor ?? ""}`;
 }
 
@@ -103,7 +103,9 @@ for (const [name, form] of Object.entries(FORMS))
     const lines = globalThis.SEARCH_INDEX.symptoms.flatMap(({ place, messages }) =>
       messages.map((parts) => [parts.join(' 8e9e05c5 ("/a/b": [12, 3]) '), place]),
     );
-    const missed = lines.filter(([text, place]) => first(form(text), built) !== place);
+    // Ranking the text would take minutes for all lines, and only adds results below the entries.
+    const firstOf = (text) => built.withExactFirst(form(text), [])[0]?.section.source.place;
+    const missed = lines.filter(([text, place]) => firstOf(text) !== place);
     t.diagnostic(`${lines.length - missed.length} of ${lines.length}`);
     assert.ok(lines.length > 0);
     assert.deepEqual(missed, []);

@@ -18,7 +18,6 @@ from weave.pages import rst
 RECORD = "chapters/etcd-facts.txt"
 REWRITE = "./book test --only etcd-names --rewrite"
 TEST = re.compile(r"\bTest[A-Z]\w*")
-SYMPTOMS_HEADER = "* - What you see"
 LINKED_LITERAL = re.compile(r"``([^`]+)``\s+\(:etcd:`([^`]+)`")
 HEADER = [
     f"# Verified against these commits. Do not edit; run {REWRITE}",
@@ -64,7 +63,7 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             target = str(shown.link)
             words = ("function", target, shown.function) if shown.function else ("link", target)
             yield Fact(words, file, directive.line)
-        elif directive.name == "symptom" or SYMPTOMS_HEADER in directive.content:
+        elif directive.name == "symptom":
             yield from _messages(directive, file)
     for literal in page.literals:
         for name in TEST.findall(literal.text):

@@ -164,7 +164,7 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
         if any("symptom" in parent for parent in _ancestors(literal)):
             pass  # an entry's title and fields begin with a name without explaining it
         elif any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
-            weight *= 1 if "symptoms" in anchors else IN_TABLE
+            weight *= IN_TABLE
         elif len(sections) == 1 and any("in_etcd" in parent for parent in _ancestors(literal)):
             weight *= IN_TABLE  # a chapter's first block lists what its steps explain
         elif weight != IN_OUR_CODE and _opens_sentence(literal):
