@@ -37,7 +37,10 @@ const page = (url, text) => ({
 const engine = new SiteSearch({
   synonyms: [],
   records: [page("page", "peer"), page("prose", "The prober found an unknown fault in a peer.")],
-  names: [{ parts: ["key is not provided"], places: ["prose#key"] }],
+  names: [
+    { parts: ["key is not provided"], places: ["prose#key"] },
+    { parts: ["no leader at term", "dropping votes"], places: ["prose#votes"] },
+  ],
   symptoms: [
     entry("deadline", "context deadline exceeded", RETRY),
     entry("timed-out", "etcdserver: request timed out"),
@@ -49,6 +52,7 @@ const engine = new SiteSearch({
     entry("dropped", "dropping proposal"),
     entry("limit", "would exceed the limit; dropping proposal"),
     entry("tocommit", "tocommit … is out of range … Was the raft log corrupted, or lost?"),
+    entry("reads", "no leader at term … dropping reads"),
     entry("applied", "applied … is out of range"),
     entry("term", "received a MsgAppResp message with higher term"),
     { ...entry("reader", "the record is corrupt"), audience: "stage" },
@@ -87,6 +91,9 @@ test("a result shows the entry's title and cause, and the line's other entries f
 
 test("a server's error without an entry comes before the client's generic message", () =>
   assert.equal(first(json({ msg: RETRY, error: "etcdserver: key is not provided" })), "prose#key"));
+
+test("a message of the index is not taken for an entry that begins like it", () =>
+  assert.equal(first("7 no leader at term 3; dropping votes"), "prose#votes"));
 
 test("a line without an entry searches the text, and its quotation marks ask for nothing", () =>
   assert.equal(first(json({ msg: "unknown prober fault", rtt: "0s" })), "prose#"));

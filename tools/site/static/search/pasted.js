@@ -58,25 +58,31 @@
     short.spans.every(([from, to]) => long.spans.some(([a, b]) => a <= from && to <= b));
 
   class PastedSearch {
-    /** An entry has an `audience` and `messages`, each a list of fixed parts. */
-    constructor(entries) {
+    /** An entry's `messages` are lists of fixed parts. `names` is the index of etcd. */
+    constructor(entries, names) {
       const all = entries.flatMap((entry) =>
         entry.messages.flatMap((parts) => {
           const message = words(parts.join(" ")).join(" ");
           return formsOf(parts).map((form) => ({ ...form, entry, message }));
         }),
       );
-      const wholes = all.filter(({ isWhole }) => isWhole);
-      const isAmbiguous = ({ entry, fixed }) =>
-        wholes.some((other) => other.entry !== entry && other.message.includes(fixed.join(" ")));
+      const known = [
+        ...all.map(({ entry, message }) => [entry.place, message]),
+        ...names.map(({ places, parts = [] }) => [places[0], words(parts.join(" ")).join(" ")]),
+      ];
+      const isAmbiguous = ({ entry, fixed, message }) => {
+        const excerpt = fixed.join(" ");
+        const isOther = (text) => text.includes(excerpt) && !text.includes(message);
+        return known.some(([place, text]) => place !== entry.place && isOther(text));
+      };
       this.forms = all
         .filter((form) => form.isWhole || !isAmbiguous(form))
         .map((form) => ({ ...form, pattern: patternOf(form) }));
     }
 
     /**
-     * Returns {entry, isGeneric} for each message in the query. A specific message comes before a
-     * generic one, etcd's before a reader's, and otherwise the last in the line comes first.
+     * Returns {entry, message, isGeneric} for each message in the query. A specific message comes
+     * before a generic one, etcd's before a reader's, and otherwise the last in the line is first.
      */
     find(query) {
       const list = wordsOfLine(query);

@@ -213,7 +213,7 @@
   class SiteSearch {
     constructor({ records, synonyms, names = [], symptoms = [] }) {
       this.names = new NameSearch(names);
-      this.pasted = new PastedSearch(symptoms);
+      this.pasted = new PastedSearch(symptoms, names);
       this.symptoms = new Map(); // the sections of their results, by address
       const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
@@ -277,9 +277,10 @@
     withExactFirst(query, hits) {
       const found = this.pasted.find(query);
       const placesOf = (some) => some.map(({ entry }) => entry.place);
+      const errorHasEntry = found.some(({ message }) => message.startsWith("etcdserver "));
       const addresses = [
         ...placesOf(found.filter(({ isGeneric }) => !isGeneric)),
-        ...this.names.placesOfError(query),
+        ...(errorHasEntry ? [] : this.names.placesOfError(query)),
         ...placesOf(found),
         ...this.names.places(query),
       ];
