@@ -14,7 +14,7 @@ from book.common.paths import ROOT
 from book.common.terminal import warn
 from book.etcd_source import checkouts, declarations, older, ranges, references, source
 from weave.errors import WeaveError
-from weave.etcd import facts, origins
+from weave.etcd import facts, origins, symptoms
 from weave.lint import literals
 from weave.pages import rst
 from weave.story import load
@@ -79,6 +79,7 @@ def verify(
         for fact, problem in problems.items()
         if problem or (recorded and str(fact) not in recorded)
     ]
+    errors += symptoms.duplicates(symptoms.in_book(root))
     errors += ranges.errors(linked, ranges.recorded(root), rows)
     if not recorded:
         errors.append(f"{facts.RECORD} is not for the pinned commits; run {facts.REWRITE}")

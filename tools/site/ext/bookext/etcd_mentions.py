@@ -15,9 +15,11 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
+from bookext import symptoms
 from bookext.subheadings import divided
 from weave.etcd import links, origins
 from weave.etcd.origins import Origin
+from weave.etcd.symptoms import spelling
 from weave.pages import flags
 from weave.sphinx_ext import base
 
@@ -33,7 +35,6 @@ OPENS_SENTENCE = 2.0  # added if the name is the subject of its sentence
 SUBJECT = 6.0  # added to a chapter that lists the name among its terms
 IN_FLAG_LIST = 1.5  # a flag's description says more than one mention in passing
 ON_TOPIC = 4.0  # added to a section whose anchor or page has all of a flag's words in its name
-PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 FLAGS_PAGE = "docs/reference/flags"
 MESSAGES_PAGE = "docs/reference/messages"  # its remedies use flags without explaining them
 REVIEW_SECTIONS = {"summary", "self-check", "exercises", "references"}
@@ -53,9 +54,8 @@ class Name:
     @property
     def short(self) -> str:
         """A method's name without its receiver, or an error without its package's prefix."""
-        return (
-            self.text.rpartition(".")[2] if self.kind == "function" else PREFIX.sub("", self.text)
-        )
+        is_function = self.kind == "function"
+        return self.text.rpartition(".")[2] if is_function else origins.PREFIX.sub("", self.text)
 
 
 @dataclass(frozen=True)
@@ -161,8 +161,10 @@ def mentions(page: str, doctree: nodes.document, known: Mapping[str, Origin]) ->
                 if text not in linked_by_text:
                     continue  # one of our functions, which only shares its name with etcd's
                 weight = IN_OUR_CODE
-        if any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
-            weight *= 1 if "symptoms" in anchors else IN_TABLE
+        if any("symptom" in parent for parent in _ancestors(literal)):
+            pass  # an entry's title and fields begin with a name without explaining it
+        elif any(isinstance(parent, nodes.entry) for parent in _ancestors(literal)):
+            weight *= IN_TABLE
         elif len(sections) == 1 and any("in_etcd" in parent for parent in _ancestors(literal)):
             weight *= IN_TABLE  # a chapter's first block lists what its steps explain
         elif weight != IN_OUR_CODE and _opens_sentence(literal):
@@ -220,6 +222,23 @@ def ranked(found: list[Mention], terms: Mapping[str, set[str]]) -> dict[Name, li
     return result
 
 
+def with_symptoms_first(
+    index: dict[Name, list[Location]], owners: list[symptoms.Entry]
+) -> dict[Name, list[Location]]:
+    """Leads each message to its entry in Symptoms, even if a chapter quotes only a part of it."""
+    spellings = [(spelling(message), entry) for entry in owners for message in entry.messages]
+    for name in (name for name in index if name.kind == "message"):
+        text = spelling(name.text)
+        found = {entry for whole, entry in spellings if text == whole}
+        if not found and origins.words_in(name.short) >= MIN_WORDS:
+            found = {entry for whole, entry in spellings if text in whole}
+        if len(found) == 1:
+            (entry,) = found
+            others = [location for location in index[name] if location.page != entry.page]
+            index[name] = [Location(entry.page, entry.anchor, "".join(entry.title)), *others]
+    return index
+
+
 def entries(env: Any, all_flags: bool = False) -> dict[Name, list[Location]]:
     """The index of the chapters that this build has read. The manual's sections also compete for
     a flag. `all_flags` adds the flags that no chapter mentions."""
@@ -235,7 +254,8 @@ def entries(env: Any, all_flags: bool = False) -> dict[Name, list[Location]]:
             manual.append((Name("flag", f"--{flag.name}"), row, weight))
     used = {name for name, _, _ in found}
     found += [mention for mention in manual if all_flags or mention[0] in used]
-    return ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
+    index = ranked(found, {page: one.get("etcd_terms", set()) for page, one in metadata.items()})
+    return with_symptoms_first(index, symptoms.entries(env))
 
 
 def _collect(app: Sphinx, doctree: nodes.document) -> None:
