@@ -226,7 +226,7 @@ def _of_own_clusters() -> list[Check]:
         ),
         _deep(
             "own-run-released",
-            "./book own run starts the trees of 1.2.0 to 1.4.0, and leaves them unchanged",
+            "./book own run starts the trees of 1.2.0 to 1.5.0, and leaves them unchanged",
             own_run.released_trees,
             inputs,
         ),

@@ -10,10 +10,10 @@ import pytest
 from book.common.paths import EXERCISES, ROOT
 from book.exercises import releases
 
-COMMITS = {"1.4.0": "4e9d39b1"}
-# Replacements in released files. A correction must not change what a file tests.
+COMMITS = {"1.4.0": "4e9d39b1", "1.5.0": "2ee7c951"}
+# Replacements in the files of a release. A correction must not change what a file tests.
 CORRECTIONS = {
-    "exercises/changing-many-at-once/which-way/test.cpp": (
+    ("1.4.0", "exercises/changing-many-at-once/which-way/test.cpp"): (
         "    confchange::Members three;\n",
         "    return call(change);\n"
         "  }\n"
@@ -35,7 +35,7 @@ def test_the_cut_tests_equal_the_released_tests(release: str) -> None:
             if released := archive.extractfile(member):
                 text = (ROOT / member.name).read_text("utf-8")
                 cut = releases.tests_of(releases.parse(release), text)
-                old, new = CORRECTIONS.get(member.name, ("", ""))
+                old, new = CORRECTIONS.get((release, member.name), ("", ""))
                 assert cut == released.read().decode().replace(old, new), member.name
 
 
