@@ -85,6 +85,7 @@ struct Example : testing::Test {
   RaftLog leader{std::make_shared<TestStorage>(), raft::silent(), raft::kNoLimit};
   Entries writing;       // the entries of the latest Ready
   std::string response;  // waits for the next Ready
+  std::optional<Index> acknowledged;
 
   static std::shared_ptr<TestStorage> restarted() {
     auto result = std::make_shared<TestStorage>();
@@ -110,9 +111,9 @@ struct Example : testing::Test {
 
   void receive(Append append) {
     const raft::LogSlice a = message(append.prev, append.last);
-    const std::optional<Index> last = log.maybeAppend(a, append.commit);
-    response = last ? text("acknowledge ", *last) : "send the rejection";
-    say(last ? "accept " : "reject ", named(a.entries), " after ", named(a.prev),
+    acknowledged = log.maybeAppend(a, append.commit);
+    response = acknowledged ? text("acknowledge ", *acknowledged) : "send the rejection";
+    say(acknowledged ? "accept " : "reject ", named(a.entries), " after ", named(a.prev),
         ", commit ", append.commit);
   }
 
@@ -186,13 +187,16 @@ struct Example : testing::Test {
 TEST_F(Example, LateMessage) {
   receive({.prev = 2, .last = 5, .commit = 2});
   sayCommitted();
+  EXPECT_EQ(named(log.allEntries()), named(leader.allEntries()))
+      << "The leader's entries must replace the conflicting entries.";
   handleReady();
   advance();
   leader.commitTo(5);
   say("the leader commits up to ", leader.committed());
   receive({.prev = 2, .last = 3, .commit = 2});
   sayCommitted();
-  EXPECT_EQ(log.lastIndex(), 5) << "A late message must not delete acknowledged entries.";
+  EXPECT_EQ(named(log.allEntries()), named(leader.allEntries()))
+      << "After a late message, the log must still have every acknowledged entry.";
 
   Row follower = whole("follower", log);
   while (follower.cells.size() < leader.lastIndex()) {
@@ -208,6 +212,7 @@ TEST_F(Example, EmptyMessage) {
   sayCommitted();
   applyPage();
   EXPECT_EQ(log.committed(), 2) << "The message shows a match only up to index 2.";
+  EXPECT_EQ(acknowledged, 2) << "The follower must acknowledge the log up to prev.";
 
   Row follower = whole("follower", log);
   follower.below = {{.from = 1, .to = 2, .text = "known to match"},
@@ -223,6 +228,8 @@ TEST_F(Example, DuringWrite) {
   const Entries next = log.nextUnstableEnts();
   say("next Ready: write ", named(next), ", then ", response);
   EXPECT_EQ(named(next), "[3/t3 4/t3 5/t4]") << "Every new entry must be written.";
+  EXPECT_EQ(named(log.allEntries()), named(leader.allEntries()))
+      << "A read must return the leader's entries.";
 
   Row row = withBothOffsets(log);
   const Index skipped = log.unstable().offsetInProgress() - log.unstable().offset();
@@ -241,6 +248,8 @@ TEST_F(Example, LateReport) {
   writing = log.nextUnstableEnts();
   EXPECT_EQ(named(writing), "[3/t3 4/t3 5/t4]")
       << "A report about replaced entries must not drop the new entries.";
+  EXPECT_EQ(named(log.allEntries()), named(leader.allEntries()))
+      << "A read must still return the leader's entries.";
 
   const std::string look = afterReport == replacement ? "good" : "bad";
   const std::string second =
@@ -276,6 +285,114 @@ TEST_F(Example, Whole) {
   EXPECT_EQ(log.applied(), 5) << "The follower must apply every committed entry.";
   EXPECT_EQ(named(written()), named(leader.allEntries()))
       << "The follower must end with the leader's log in its storage.";
+}
+
+// What "Repair it" requires besides the runs. The follower's log is [1/t1 2/t1 3/t2 4/t2
+// 5/t2]. Entries 1 and 2 are committed, and entries 4 and 5 are unstable.
+struct Repair : Example {
+  std::optional<Index> offer(EntryId prev, std::initializer_list<raft::Term> terms,
+                             Index commit = 2) {
+    return log.maybeAppend(
+        {.term = 4, .prev = prev, .entries = raft::entriesAt(prev.index + 1, terms)},
+        commit);
+  }
+
+  std::string all() const { return named(log.allEntries()); }
+  std::string nextWrite() const { return named(log.nextUnstableEnts()); }
+};
+
+TEST_F(Repair, RejectsAMessageWhosePrevIsNotInTheLog) {
+  EXPECT_FALSE(offer({.term = 3, .index = 4}, {4}, 5))
+      << "The log has 4/t2, so it must reject a message whose prev is 4/t3.";
+  EXPECT_FALSE(offer({.term = 2, .index = 6}, {}, 5))
+      << "The log ends at 5, so it must reject a message whose prev is 6/t2.";
+  EXPECT_EQ(all(), "[1/t1 2/t1 3/t2 4/t2 5/t2]")
+      << "A rejection must not change the log.";
+  EXPECT_EQ(log.committed(), 2) << "A rejected message must not commit anything.";
+}
+
+TEST_F(Repair, AppendsNewEntries) {
+  EXPECT_EQ(offer({.term = 2, .index = 5}, {4}), 6) << "Entry 6 must be acknowledged.";
+  EXPECT_EQ(offer({.term = 2, .index = 4}, {2, 4, 4}), 7)
+      << "A message that repeats entries 5 and 6, and adds entry 7, must be accepted.";
+  EXPECT_EQ(all(), "[1/t1 2/t1 3/t2 4/t2 5/t2 6/t4 7/t4]")
+      << "The log must have every entry that it has acknowledged.";
+}
+
+TEST_F(Repair, ReplacesEntriesFromTheFirstConflict) {
+  EXPECT_EQ(offer({.term = 1, .index = 2}, {2, 3}), 4)
+      << "The message's last entry, 4/t3, must be acknowledged.";
+  EXPECT_EQ(all(), "[1/t1 2/t1 3/t2 4/t3]")
+      << "4/t3 must replace the conflicting entry 4/t2 and everything after it.";
+}
+
+TEST_F(Repair, KeepsEntriesThatTheMessageRepeats) {
+  EXPECT_EQ(offer({.term = 1, .index = 2}, {2, 2}), 4)
+      << "A repeated message must be acknowledged up to its own last entry.";
+  EXPECT_EQ(all(), "[1/t1 2/t1 3/t2 4/t2 5/t2]")
+      << "A message without a conflict must not delete anything.";
+}
+
+TEST_F(Repair, RaisesTheCommitIndex) {
+  offer({.term = 2, .index = 5}, {}, 3);
+  EXPECT_EQ(log.committed(), 3) << "A message without entries must commit entry 3.";
+  offer({.term = 2, .index = 5}, {4, 4}, 6);
+  EXPECT_EQ(log.committed(), 6) << "The log must commit as far as the leader has.";
+  offer({.term = 4, .index = 7}, {4}, 9);
+  EXPECT_EQ(log.committed(), 8) << "The log must commit up to its end, and no further.";
+}
+
+TEST_F(Repair, CommitsUpToTheEndOfTheMessage) {
+  offer({.term = 2, .index = 3}, {}, 5);
+  EXPECT_EQ(log.committed(), 3) << "The logs match up to prev, so it must be committed.";
+  offer({.term = 2, .index = 3}, {2}, 5);
+  EXPECT_EQ(log.committed(), 4)
+      << "The message's entry 4 must be committed, but not entry 5, which it lacks.";
+}
+
+TEST_F(Repair, WritesOlderEntriesThatAreStillWaiting) {
+  log.append(raft::entriesAt(6, {2}));
+  EXPECT_EQ(nextWrite(), "[4/t2 5/t2 6/t2]")
+      << "Entries 4 and 5 were never handed out, so they must be written with entry 6.";
+  log.append(raft::entriesAt(5, {3}));
+  EXPECT_EQ(nextWrite(), "[4/t2 5/t3]")
+      << "Entry 4 was never handed out, so it must be written with the new entry 5.";
+}
+
+TEST_F(Repair, WritesAReplacementButNoEntryTwice) {
+  log.acceptUnstable();
+  log.append(raft::entriesAt(5, {3}));
+  EXPECT_EQ(nextWrite(), "[5/t3]")
+      << "Entry 4 is being written, so the next write must have only the new entry 5.";
+  log.acceptUnstable();
+  log.append(raft::entriesAt(6, {3}));
+  EXPECT_EQ(nextWrite(), "[6/t3]") << "An append must not hand out old entries again.";
+  log.append(raft::entriesAt(4, {4}));
+  EXPECT_EQ(nextWrite(), "[4/t4]") << "The entry that replaces them all must be written.";
+  EXPECT_EQ(all(), "[1/t1 2/t1 3/t2 4/t4]") << "The replaced entries must be gone.";
+}
+
+TEST_F(Repair, DropsTheEntriesUpToTheReportedEntry) {
+  log.append(raft::entriesAt(6, {3}));
+  handleReady();
+  log.append(raft::entriesAt(7, {4, 4}));
+  advance();
+  EXPECT_EQ(log.unstable().offset(), 7)
+      << "The report of 6/t3 must drop entries 4 to 6, and no later entry.";
+  EXPECT_EQ(nextWrite(), "[7/t4 8/t4]") << "Entries 7 and 8 must still be written.";
+  handleReady();
+  advance();
+  EXPECT_EQ(log.unstable().offset(), 9) << "The report of 8/t4 must drop the rest.";
+}
+
+TEST_F(Repair, IgnoresAReportAboutAnEntryThatIsNotUnstable) {
+  log.acceptUnstable();
+  log.append(raft::entriesAt(4, {3}));
+  log.stableTo({.term = 2, .index = 5});
+  EXPECT_EQ(log.unstable().offset(), 4)
+      << "The log now ends at 4/t3, so the report of 5/t2 must drop nothing.";
+  log.stableTo({.term = 2, .index = 3});
+  EXPECT_EQ(nextWrite(), "[4/t3]") << "A report below offset must change nothing.";
 }
 
 // The diagrams and values of the steps that have no attempt.

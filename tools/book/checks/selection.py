@@ -16,7 +16,7 @@ GROUPS = {
     "exercises": ("exercises-",),
     "outputs": ("outputs-", "breaks-"),
     "breaks": ("breaks-",),
-    "stories": ("story-",),
+    "stories": ("story-", "repairs-"),
     "tutorial": ("tutorial-",),
 }
 

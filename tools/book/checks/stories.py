@@ -1,33 +1,41 @@
-"""The checks `story-SLUG`: a chapter's story passes, and its committed recording is current."""
+"""The checks of a chapter's story: `story-SLUG` and `repairs-SLUG`."""
 
 from __future__ import annotations
 
 from functools import partial
 
 from book.checks import code, scenes
-from book.checks.outcome import Check, Context, Depth, Outcome, broken
+from book.checks.outcome import Check, Context, Depth, Outcome, broken, of_errors
 from book.checks.places import TREE, WEAVE
 from book.common.paths import BUILD, ROOT
+from book.listings import offer
+from book.scenes import repairs
 from book.scenes.stories import record
 from book.scenes.story_program import SOURCES
-from weave.pages import attempts
+from weave.pages import attempts, rst
 from weave.pages.stories import FOLDER, REWRITE, recording_path
 from weave.story import Story
 
 
 def checks(book: Story) -> list[Check]:
+    kinds = [
+        ("story", check, "example runs as the text says, and gives the recorded diagrams"),
+        ("repairs", check_repairs, "attempts accept their repairs, and reject wrong bodies"),
+    ]
     return [
         Check(
-            f"story-{chapter.slug}",
-            "the chapter's example runs as the text says, and gives the recorded diagrams",
-            partial(check, chapter.slug),
-            (*TREE, *WEAVE, FOLDER),
+            f"{kind}-{chapter.slug}",
+            f"the chapter's {claim}",
+            partial(function, chapter.slug),
+            (*TREE, *WEAVE, FOLDER, *([chapter.page] if kind == "repairs" else [])),
             depth=Depth.DEEP,
             tools="stages",
             chapter=chapter.slug,
         )
         for chapter in book.chapters
         if (SOURCES / f"{chapter.slug}.cpp").exists()
+        for kind, function, claim in kinds
+        if kind == "story" or chapter.slug in offer.record()
     ]
 
 
@@ -39,3 +47,20 @@ def check(slug: str, context: Context) -> Outcome:
     remedy = f"if the new run is correct, {REWRITE.format(slug=slug)}"
     problem = scenes.difference(recording_path(ROOT, slug), recording, context.rewrite, remedy)
     return broken(problem) if problem else Outcome(1)
+
+
+def check_repairs(slug: str, _context: Context) -> Outcome:
+    history = code.history()
+    offered = [one for one in attempts.of_chapter(history, slug) if one.repair]
+    page = rst.read(ROOT / history.story.chapter(slug).page, ROOT)
+    buttons = [one.argument for one in page.directives if one.name == "repair"]
+    problems = [
+        f"{one.name} needs one `.. repair::` in the page, and a file that the page can edit"
+        for one in offered
+        if buttons.count(one.name) != 1 or one.symbol.file not in offer.editable(slug)
+    ]
+    if offered:
+        source, tests = SOURCES / f"{slug}.cpp", offer.record()[slug]["tests"]
+        tree, where = history.tree(offered[0].stage), BUILD / "repairs" / slug
+        problems += repairs.problems(source, tree, tests, where, offered)
+    return of_errors(len(offered), problems, "\n".join(problems))

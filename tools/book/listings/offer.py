@@ -135,10 +135,6 @@ def _attempts(history: History, chapter: Chapter) -> list[object]:
     A repair must pass that test and those of the earlier attempts. The chapter's other tests also
     require what the reader has yet to learn, and the wording of our log lines.
     """
-
-    def tests(one: attempts.Attempt | None) -> list[str]:
-        return [*tests(one.previous), *filter(None, [one.dies])] if one else []
-
     return [
         {
             "attempt": one.name,
@@ -146,12 +142,12 @@ def _attempts(history: History, chapter: Chapter) -> list[object]:
             "line": one.symbol.first_line,
             "before": [""] * len(one.real),  # only their number is needed
             "after": one.lines,
-            "test": one.dies,
-            "options": {"filter": ":".join(f"{t}:*/{t}/*" for t in tests(one)), "omitted": []},
+            "test": one.requires[0],
+            "options": {"filter": ":".join(f"{t}:*/{t}/*" for t in one.required), "omitted": []},
             "variant": f"attempt:{one.name}",
         }
         for one in attempts.of_chapter(history, chapter.slug)
-        if one.dies and one.symbol.file in editable(chapter.slug)
+        if one.requires and one.symbol.file in editable(chapter.slug)
     ]
 
 

@@ -65,13 +65,17 @@ def runs(story: str) -> dict[str, str]:
     return {re.sub(r"\B(?=[A-Z])", "-", test).lower(): f"Example.{test}" for test in tests}
 
 
-def build(source: Path, code: Mapping[str, str], where: Path) -> None:
-    """Builds the story and `code` in `where`. Raises Refusal if they do not compile."""
+def build(
+    source: Path, code: Mapping[str, str], where: Path, story: str = "", apart: Sequence[str] = ()
+) -> None:
+    """Builds the story and `code` in `where`. Raises Refusal if they do not compile. `story`
+    replaces the text of `source`, and each file in `apart` is compiled separately."""
     files = dict(code)
     if TEXT_HEADER not in files:
         files[TEXT_HEADER] = (ROOT / TEXT_HEADER).read_text(encoding="utf-8")
-    files["stage.cpp"] = "".join(f'#include "{n}"\n' for n in sorted(files) if n.endswith(".cpp"))
-    files["test.cpp"] = f'#line 1 "{source.name}"\n{source.read_text(encoding="utf-8")}'
+    together = sorted(name for name in files if name.endswith(".cpp") and name not in apart)
+    files["stage.cpp"] = "".join(f'#include "{name}"\n' for name in together)
+    files["test.cpp"] = f'#line 1 "{source.name}"\n{story or source.read_text(encoding="utf-8")}'
     files["code/executed.hpp"] = PRELUDE
     for shared in (SOURCES / "story.cpp", *SOURCES.glob("*.hpp")):
         files[shared.name] = shared.read_text(encoding="utf-8")
@@ -87,11 +91,13 @@ def build(source: Path, code: Mapping[str, str], where: Path) -> None:
     launcher = ["ccache"] if shutil.which("ccache") else []
     flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
     flags.append("-ffunction-sections")
-    for unit in ("stage", "test", "story"):
-        run(*launcher, compiler, *flags, "-c", f"{unit}.cpp", "-o", f"{unit}.o")
+    units = [*apart, "stage.cpp", "test.cpp", "story.cpp"]
+    for unit in units:
+        run(*launcher, compiler, *flags, "-c", unit, "-o", f"{unit}.o")
     # A function that the story never calls may refer to sources or libraries that are absent.
-    link = ["-Wl,--gc-sections", "-lgtest", "-pthread"]
-    run(compiler, "test.o", "stage.o", "story.o", *link, "-o", "story")
+    gmock = ["-lgmock"] if any("<gmock/" in text for text in files.values()) else []
+    link = ["-Wl,--gc-sections", *gmock, "-lgtest", "-pthread"]
+    run(compiler, *(f"{unit}.o" for unit in units), *link, "-o", "story")
 
 
 def play(where: Path, tests: str, attempt: str = "") -> Played:

@@ -31,12 +31,25 @@ class Attempt:
     body: str
     harms: dict[str, str]  # for each run that goes wrong, a piece of its output
     passes: list[str] = field(default_factory=list)
-    dies: str = ""
+    requires: list[str] = field(default_factory=list)
+    repair: str = ""
+    wrong: list[str] = field(default_factory=list)
     overlaps: dict[str, str] = field(default_factory=dict)
 
     @property
     def number(self) -> int:
         return self.previous.number + 1 if self.previous else 1
+
+    @property
+    def required(self) -> list[str]:
+        """The runs and tests that a repair must pass, with those of the earlier attempts."""
+        earlier = self.previous.required if self.previous else []
+        return list(dict.fromkeys([*self.requires, *earlier]))
+
+    @property
+    def tried(self) -> list[str]:
+        """What the page runs with a repair: also the harmed runs that it need not pass yet."""
+        return list(dict.fromkeys([*self.harms, *self.required])) if self.requires else []
 
     @property
     def lines(self) -> list[str]:
@@ -62,6 +75,9 @@ def of_chapter(history: History, slug: str) -> list[Attempt]:
         for name, keys in tomllib.loads(path.read_text(encoding="utf-8-sig")).items():
             if not (NAME.fullmatch(name) and "symbol" in keys and keys.get("harms")):
                 raise ValueError(f"[{name}] needs a name like no-check, a symbol and harms")
+            if ("requires" in keys) != ("repair" in keys):
+                raise ValueError(f"[{name}] needs both requires and repair, or neither")
+            keys |= {"requires": [keys.pop("dies")]} if "dies" in keys else {}
             symbol = history.index(stage).find(keys.pop("symbol"))
             lines = history.text(stage, symbol.file).splitlines()
             real = lines[symbol.first_line - 1 : symbol.last_line]

@@ -2,7 +2,7 @@
 
 newborn grow recall retire   excerpts of the code, by symbol
 after                        prose between the lines of an excerpt
-attempt example              a wrong function, and the recorded output of a run
+attempt example repair       a wrong function, the recorded output of a run, and *Repair it*
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
 invariant, :inv:             a named invariant, and links to it

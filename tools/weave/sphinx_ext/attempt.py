@@ -1,4 +1,4 @@
-"""The directives `attempt` and `example`: a wrong function, and the recorded output of a run."""
+"""The directives `attempt`, `example` and `repair`: a wrong function, a run, and a button."""
 
 from __future__ import annotations
 
@@ -92,6 +92,19 @@ class ExampleDirective(StoryDirective):
         return [box]
 
 
+class RepairDirective(StoryDirective):
+    def make(self) -> list[nodes.Node]:
+        """Returns an empty place, which play/js/listings/start.js fills and shows."""
+        attempt = self.attempt(self.arguments[0])
+        if not attempt.requires:
+            problem = f"the attempt {attempt.name} requires nothing of a repair"
+            raise WeaveError("", None, problem, "give it the keys requires and repair")
+        if self.config.weave_withheld is not None:  # a handout has no compiler
+            return []
+        return [base.raw(f'<div class="b-repair" id="repair-{attempt.name}" hidden></div>')]
+
+
 def setup(app: Sphinx) -> None:
     app.add_directive("attempt", AttemptDirective)
     app.add_directive("example", ExampleDirective)
+    app.add_directive("repair", RepairDirective)
