@@ -77,7 +77,8 @@ struct Cluster {
       network.erase(at);
       return m;
     }
-    throw std::logic_error(text("no message from node ", from, " to node ", to));
+    throw std::logic_error(
+        text("Node ", from, " must have sent a message to node ", to, " by now."));
   }
   Message deliver(const Message& m) {
     step(m);

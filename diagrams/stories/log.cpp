@@ -385,6 +385,12 @@ TEST_F(Repair, DropsTheEntriesUpToTheReportedEntry) {
   EXPECT_EQ(log.unstable().offset(), 9) << "The report of 8/t4 must drop the rest.";
 }
 
+TEST_F(Repair, HandsOutNoEntryThatItHasDropped) {
+  log.stableTo({.term = 2, .index = 4});
+  EXPECT_EQ(log.unstable().offsetInProgress(), 5)
+      << "Entry 4 is written, so the next write must start at entry 5.";
+}
+
 TEST_F(Repair, IgnoresAReportAboutAnEntryThatIsNotUnstable) {
   log.acceptUnstable();
   log.append(raft::entriesAt(4, {3}));

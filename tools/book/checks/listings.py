@@ -15,6 +15,7 @@ from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import PAGE_COMPILER
 from book.listings import offer
 from book.wasm import limits
+from weave.pages import attempts
 from weave.story import Chapter
 from weave.trees.history import History
 
@@ -23,7 +24,8 @@ IN_CI = ("front-door", "what-is-committed")  # one chapter with threads, and one
 
 def check(context: Context) -> Outcome:
     """In each chapter the unedited tests pass, and each deliberate bug fails its named test with
-    an explaining sentence. An attempt fails its test too. No test may run into the time limit."""
+    an explaining sentence. An attempt fails, its repair passes, and the book's code prints the
+    recorded runs. No test may run into the time limit."""
     if why := listing_runs.absent():
         return Outcome(skipped=why)
     history = History()
@@ -47,24 +49,37 @@ def runs_of(history: History, chapter: Chapter) -> list[dict[str, Any]]:
     """The runs that a chapter's buttons start."""
     data = offer.data(history, chapter)
     common = {"pack": str(PAGE_COMPILER / offer.pack_of(chapter.slug)), "name": chapter.slug}
+    offered = [one for one in attempts.of_chapter(history, chapter.slug) if one.requires]
     return [
         common,
         *(common | options for options in data["commands"].values()),
-        *(
-            common | {"bug": bug} | bug.get("options", {})
-            for bug in data["bugs"] + data["attempts"]
-        ),
+        *(common | {"bug": bug} for bug in data["bugs"]),
+        *(common | {"repair": bug["repair"]} for bug in data["attempts"]),
+        *(repair_run(one, chapter) for one in offered),
+        *(repair_run(replace(a, body=a.repair), chapter) | {"isRepair": True} for a in offered),
     ]
+
+
+def repair_run(attempt: attempts.Attempt, chapter: Chapter) -> dict[str, Any]:
+    bug, pack = offer.as_bug(attempt), PAGE_COMPILER / offer.pack_of(chapter.slug)
+    name = f"{chapter.slug}, {attempt.name}"
+    return {"pack": str(pack), "name": name, "bug": bug, "repair": bug["repair"]}
 
 
 def problem_of(run: dict[str, Any], result: dict[str, Any]) -> str:
     if hung := [test["name"] for test in result["tests"] if test["how"] == "hung"]:
         return f"{hung[0]} runs into the time limit; limit its loop with base::LoopLimit"
     if "bug" not in run:
+        if odd := [one for one in result.get("runs", []) if one.get("lines") != one.get("expected")]:
+            return f"the run {odd[0]['run']} differs from its recording: {odd[0]['lines']}"
         return "" if result["passed"] else "the unedited code does not pass"
+    if run.get("isRepair"):
+        return "" if result["passed"] else "the repair does not pass"
+    if "repair" in run:
+        return "" if result.get("leading") else "the attempt fails no run and no test"
     test = run["bug"]["test"]
     if not result["isCaught"]:
-        return f"{run['bug'].get('attempt', 'the deliberate bug')} does not fail {test}"
-    if "attempt" not in run["bug"] and not result["leading"]["sentence"]:
+        return f"the deliberate bug does not fail {test}"
+    if not result["leading"]["sentence"]:
         return f"{test} does not say what the deliberate bug broke; add a sentence with <<"
     return ""

@@ -51,7 +51,7 @@ def check(slug: str, context: Context) -> Outcome:
 
 def check_repairs(slug: str, _context: Context) -> Outcome:
     history = code.history()
-    offered = [one for one in attempts.of_chapter(history, slug) if one.repair]
+    offered = [one for one in attempts.of_chapter(history, slug) if one.requires]
     page = rst.read(ROOT / history.story.chapter(slug).page, ROOT)
     buttons = [one.argument for one in page.directives if one.name == "repair"]
     problems = [

@@ -99,7 +99,7 @@ def data(history: History, chapter: Chapter) -> dict[str, Any]:
             for file in editable(chapter.slug)
         },
         "bugs": _bugs(history, chapter),
-        "attempts": _attempts(history, chapter),
+        "attempts": [as_bug(a) for a in attempts.of_chapter(history, chapter.slug) if a.requires],
         "commands": _commands(history, chapter, [d for d in on_page if d.name == "run"]),
     }
 
@@ -129,26 +129,21 @@ def _bugs(history: History, chapter: Chapter) -> list[object]:
     return found
 
 
-def _attempts(history: History, chapter: Chapter) -> list[object]:
-    """Returns the attempts that a test catches, in the form of deliberate bugs.
-
-    A repair must pass that test and those of the earlier attempts. The chapter's other tests also
-    require what the reader has yet to learn, and the wording of our log lines.
-    """
-    return [
-        {
-            "attempt": one.name,
-            "file": one.symbol.file,
-            "line": one.symbol.first_line,
-            "before": [""] * len(one.real),  # only their number is needed
-            "after": one.lines,
-            "test": one.requires[0],
-            "options": {"filter": ":".join(f"{t}:*/{t}/*" for t in one.required), "omitted": []},
-            "variant": f"attempt:{one.name}",
-        }
-        for one in attempts.of_chapter(history, chapter.slug)
-        if one.requires and one.symbol.file in editable(chapter.slug)
-    ]
+def as_bug(attempt: attempts.Attempt) -> dict[str, Any]:
+    """Returns an attempt in the form of a deliberate bug that replaces its whole function."""
+    return {
+        "attempt": attempt.name,
+        "name": attempt.symbol.name,
+        "file": attempt.symbol.file,
+        "line": attempt.symbol.first_line,
+        "before": [""] * len(attempt.real),  # only their number is needed
+        "after": attempt.lines,
+        "repair": {
+            "required": attempt.required,
+            "runs": [name for name in attempt.tried if "." not in name],
+        },
+        "variant": f"attempt:{attempt.name}",
+    }
 
 
 def _commands(history: History, chapter: Chapter, runs: Sequence[rst.Directive]) -> dict[str, Any]:

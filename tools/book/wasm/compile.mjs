@@ -26,13 +26,13 @@ const ours = [module, untar(readFileSync(sysroot)), [...PARTS, "-w"]];
 const tools = native ? new LinkedNatively(...ours, { clang, folder }) : new Toolchain(...ours);
 const RESULT = "result";
 
-async function inWebAssembly({ how, source, files, bytes, pch, objects }) {
+async function inWebAssembly({ how, source, files, bytes, pch, objects, flags }) {
   tools.clear("code", "exercise");
   for (const [path, text] of Object.entries(files)) tools.root.write(path, text);
   for (const [path, place] of Object.entries(bytes)) tools.root.write(path, readFileSync(place));
   const done = await {
     precompile: () => tools.precompile(source, RESULT),
-    compile: () => tools.compile(source, RESULT, pch),
+    compile: () => tools.compile(source, RESULT, pch, flags),
     merge: () => tools.merge(objects, RESULT),
     link: () => tools.link(objects, RESULT),
   }[how]();

@@ -26,7 +26,7 @@ export class Native {
   }
 
   /** Executes an order in the format of compile.mjs. Returns {code, said, bytes}. */
-  make({ how, source, files, bytes, pch, out }) {
+  make({ how, source, files, bytes, pch, out, flags = [] }) {
     const reads = how === "precompile";
     const workDir = reads ? join(this.headerDir, basename(out)) : this.workDir;
     rmSync(workDir, { recursive: true, force: true });
@@ -40,7 +40,7 @@ export class Native {
     const name = ["-main-file-name", basename(source)];
     const done = spawnSync(
       this.program,
-      ["-cc1", ...this.flags, ...name, "-o", "result", ...what, source],
+      ["-cc1", ...this.flags, ...flags, ...name, "-o", "result", ...what, source],
       { cwd: workDir, encoding: "utf8" },
     );
     const output = done.status === 0 ? readFileSync(join(workDir, "result")) : null;

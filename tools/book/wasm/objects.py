@@ -53,6 +53,7 @@ class Order:
     bytes: dict[str, Path] = field(default_factory=dict, hash=False)  # made before, by name
     pch: str = ""
     objects: tuple[str, ...] = ()
+    flags: tuple[str, ...] = ()  # additional ones, for the compiler
 
     @property
     def out(self) -> Path:
@@ -76,6 +77,7 @@ class Order:
                     self.objects,
                     sorted(self.files.items()),
                     made_before,
+                    *self.flags,
                 ]
             )
         )[:32]
@@ -88,6 +90,7 @@ class Order:
             "bytes": {k: str(v) for k, v in self.bytes.items()},
             "pch": self.pch,
             "objects": self.objects,
+            "flags": self.flags,
             "out": str(self.out),
         }
 

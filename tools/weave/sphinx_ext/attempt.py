@@ -101,7 +101,8 @@ class RepairDirective(StoryDirective):
             raise WeaveError("", None, problem, "give it the keys requires and repair")
         if self.config.weave_withheld is not None:  # a handout has no compiler
             return []
-        return [base.raw(f'<div class="b-repair" id="repair-{attempt.name}" hidden></div>')]
+        facts = f'id="repair-{attempt.name}" data-path="{attempt.symbol.file}"'
+        return [base.raw(f'<div class="b-repair" {facts} hidden></div>')]
 
 
 def setup(app: Sphinx) -> None:

@@ -16,19 +16,21 @@ from pathlib import Path
 
 from book.exercises import workspace
 from book.listings import offer
+from book.scenes.repairs import ROOT_OF_SCRIPTS
 from book.wasm import archive, packs, parts
-from book.wasm.listings import fill_tests, playable
+from book.wasm.listings import example, fill_tests, playable
 from book.wasm.objects import Order
 from weave import story
 from weave.cpp import testcases
+from weave.pages.stories import FOLDER
 from weave.story import Chapter
+from weave.trees.history import History
 
 HERE = Path(__file__).parent
 GOOGLEMOCK = parts.GOOGLETEST.with_name("googlemock")
 MATCHERS = "gmock.cpp"
 RECORDER = "recorded_run.cpp"
 SCRIPTS = "code/rafttest/testdata/"
-ROOT_OF_SCRIPTS = "code/rafttest/testdata_test.cpp"
 # A page's standard library has no threads, so the tests get those of explored_tests.hpp.
 THREADS = {
     "std::thread": "csp::Thread",
@@ -69,8 +71,8 @@ class ChapterPack:
 
 def for_page(slug: str) -> ChapterPack:
     entry, chapter = offer.record()[slug], story.load().chapter(slug)
-    fills = fill_tests.of(chapter)
-    return build(chapter, entry["tests"], offer.editable(slug), entry["omitted"], fills=fills)
+    fills, told = fill_tests.of(chapter), example.of(History(), slug)
+    return build(chapter, entry["tests"], offer.editable(slug), entry["omitted"], None, fills, told)
 
 
 def tree_of(chapter: Chapter) -> dict[str, str]:
@@ -79,21 +81,29 @@ def tree_of(chapter: Chapter) -> dict[str, str]:
     return packs.explored(whole) if chapter.part == offer.THREADED_PART else packs.pure(whole)
 
 
-def program(tree: dict[str, str], tests: Sequence[str], fills: Sequence[str] = ()) -> list[str]:
+def program(
+    tree: dict[str, str],
+    tests: Sequence[str],
+    fills: Sequence[str] = (),
+    stories: Sequence[str] = (),
+) -> list[str]:
     """Adapts the tests in `tree` to a page, and returns all sources of their program."""
     for test in tests:
         tree[test] = _adapted(test, tree)
     for test in fills:
         renamed = fill_tests.with_own_suites(tree[test])
         tree[test] = with_header("failure_details.hpp", renamed, tree)
-    included = {name: tree[name] for test in (*tests, *fills) for name in packs.closure(test, tree)}
+    for test in stories:
+        tree[test] = with_header("story_output.hpp", _adapted(test, tree), tree)
+    apart = [*fills, *stories]
+    included = {name: tree[name] for test in (*tests, *apart) for name in packs.closure(test, tree)}
     # A module's tests are compiled as one file, so that they instantiate each template only once.
     unity: defaultdict[str, str] = defaultdict(str)
     for test in tests:
         name = test.removeprefix("code/")
         unity[f"code/{name.partition('/')[0]}/{ALL_TESTS}"] += f'#include "{name}"\n'
     tree.update(unity)
-    sources = [*packs.library(tree, "".join(included.values())), *unity, *fills]
+    sources = [*packs.library(tree, "".join(included.values())), *unity, *apart]
     if ROOT_OF_SCRIPTS.replace(".cpp", ".hpp") in included:
         tree[ROOT_OF_SCRIPTS] = '#define BOOK_ROOT "/book"\n' + tree[ROOT_OF_SCRIPTS]
         sources.append(ROOT_OF_SCRIPTS)
@@ -112,15 +122,18 @@ def build(
     omitted: Sequence[str] = (),
     change: Callable[[dict[str, str]], None] | None = None,
     fills: dict[str, str] | None = None,
+    told: example.Example | None = None,
 ) -> ChapterPack:
     """`change` may modify the tree before it is compiled. `fills` has exercises' tests, by path."""
     fills = fills or {}
     original = tree_of(chapter) | fills
     patched = _patched(original)
-    tree = original | patched
+    tree = original | patched | (told.compiled if told else {})
+    stories = {told.path: told.text} if told else {}
+    of_story = _declared(tree, list(stories), plays=False)
     if change:
         change(tree)
-    sources = program(tree, tests, list(fills))
+    sources = program(tree, tests, list(fills), list(stories))
     plays = chapter.slug in offer.PLAYED
     if plays:
         tree[RECORDER] = (HERE / RECORDER).read_text(encoding="utf-8")
@@ -146,13 +159,15 @@ def build(
         "scripts": scripts,
         "omitted": list(omitted),
         "tooLong": TOO_LONG,
-        "tests": _declared(original, tests, plays) | of_fills,
+        "tests": _declared(original, tests, plays) | of_fills | of_story,
         "fillTests": list(of_fills),
+        "storyTests": list(of_story),
+        "examples": told.runs if told else {},
         "patched": patched,
     }
     return ChapterPack(
         manifest,
-        {name: original[name] for name in (*editable, *tests, *fills, *shown, *scripts)},
+        {name: original[name] for name in (*editable, *tests, *fills, *shown, *scripts)} | stories,
         list(orders.values()),
         {"rest.o": parts.merged({f"{number}.o": order for number, order in enumerate(rest)})}
         | {name: orders[file] for file, name in apart.items()},
@@ -211,6 +226,8 @@ def _adapted(test: str, tree: dict[str, str]) -> str:
 
 def _compiled(source: str, tree: dict[str, str]) -> Order:
     order = packs.compiled(source, tree)
+    if source.startswith(FOLDER):  # a story may read private members
+        order = replace(order, flags=("-fno-access-control",))
     if any("<gmock/" in text for text in packs.closure(source, tree).values()):
         return replace(order, files=order.files | _gmock_headers())
     return order

@@ -174,15 +174,23 @@
     update();
   }
 
-  /**
-   * Closes the editor of "Edit and run" while it shows a file that contains an answer. `replaced`
-   * is the exercise whose answer an attempt has replaced in the editor, if any.
-   */
+  /** Returns the exercises that a file answers, except the one that an attempt has `replaced`. */
+  const answeredBy = (path, replaced) =>
+    Object.keys(fills).filter((id) => id !== replaced && fills[id].files.includes(path));
+
+  /** Hides each button "Repair it" for as long as its editor would be closed. */
+  function markRepairs() {
+    for (const place of all(".b-repair")) {
+      const figure = document.getElementById(place.id.replace("repair", "attempt"));
+      const ids = answeredBy(place.dataset.path, figure.dataset.replaces);
+      if (ids.length) place.dataset.answers = ids.join(" ");
+    }
+  }
+
+  /** Closes the editor of "Edit and run" while it shows a file that contains an answer. */
   function closeFile(path, editor, replaced) {
     for (const notice of all(".write-it-notice", editor.parentElement)) notice.remove();
-    const ids = Object.keys(fills).filter(
-      (id) => id !== replaced && fills[id].files.includes(path),
-    );
+    const ids = answeredBy(path, replaced);
     for (const id of ids)
       addNotice(editor, id, _("This file contains the answer to “{exercise}”."));
     if (ids.length) editor.dataset.answers = ids.join(" ");
@@ -205,6 +213,7 @@
 
   function start() {
     for (const [id, fill] of Object.entries(fills)) prepare(id, fill);
+    markRepairs();
     findSourceLinks();
     if (Object.keys(fills).length || isOn()) addSwitch();
     watch(updateInPlace);

@@ -82,7 +82,7 @@ export class Bench {
   #run(command) {
     this.#start(async (isWanted) => {
       const files = this.#files();
-      const options = { ...this.bug?.options, ...command, first: this.bug?.test };
+      const options = { ...command, first: this.bug?.test, repair: this.bug?.repair };
       const result = await this.referee.test(files, options, this.#progress, isWanted);
       if (!isWanted()) return;
       this.tested = JSON.stringify(files);
@@ -130,7 +130,7 @@ export class Bench {
     const others = paths.filter((path) => !(path in this.pack.manifest.editable));
     const group = (label, files) =>
       make("optgroup", { label }, ...files.map((path) => new Option(shortName(path), path)));
-    const isTest = (path) => /[_\x2f]test\./.test(path);
+    const isTest = (path) => /[_\x2f]test\.|^diagrams/.test(path);
     this.chooser.replaceChildren(
       group(_("Files that you can edit"), Object.keys(this.pack.manifest.editable)),
       group(_("Tests (read-only)"), others.filter(isTest)),
@@ -177,6 +177,7 @@ export class Bench {
       this.edits = edits;
       this.#load(); // which clears the editor's undo history
     }
+    this.#describeVariant();
     if (!file) return globalThis.BOOK_WRITE_IT?.closeFile(this.editor.shown, this.box);
     this.#show(file);
     this.editor.jumpToLine(movedLine(originals[file], this.editor.files[file], line));
@@ -204,7 +205,6 @@ export class Bench {
 
   #describeVariant() {
     const outdated = listed(this.edits.outdated.map(shortName));
-    const leave = () => this.open(this.from, { file: this.bug.file, line: this.bug.line });
     if (outdated)
       this.#notify(
         _("The book has changed {outdated} since you edited it. Reset shows the new text.", {
@@ -214,15 +214,17 @@ export class Bench {
     else if (this.bug)
       this.#notify(
         this.bug.attempt
-          ? _("This copy has the attempt, and runs only the tests of the mistakes so far.")
+          ? _("This copy has the attempt. Your own edits are kept apart.")
           : _("This copy has the deliberate bug. Your own edits are kept apart."),
-        button(_("Back to my code"), leave),
       );
     else this.notice.replaceChildren();
   }
 
   #notify(sentence, ...buttons) {
-    if (this.notice.firstChild?.textContent === sentence) return; // a screen reader would repeat it
+    const leave = () => this.open(this.from, { file: this.bug.file, line: this.bug.line });
+    if (this.bug) buttons.push(button(_("Back to my code"), leave));
+    const text = [sentence, ...buttons.map((one) => one.textContent)].join("");
+    if (this.notice.textContent === text) return; // a screen reader would repeat it
     this.notice.replaceChildren(make("span", {}, sentence), ...buttons);
   }
 

@@ -119,19 +119,19 @@ export function ranked(failed) {
   return all.sort((one, other) => one.isRepeat - other.isRepeat);
 }
 
-function linesOf({ name, checks }) {
+function linesOf({ name, title = name, checks }) {
   const lines = checks.flatMap(({ sentence, details, place }) => {
     const [head, ...rest] = [sentence, ...details, place].filter(Boolean);
     return [`  ${head}`, ...rest.map((line) => `    ${line}`)];
   });
-  return [`✗ ${name}`, ...new Set(lines)];
+  return [`✗ ${title}`, ...new Set(lines)];
 }
 
 /** Returns {lines, fold} for a Report. `failed` is the result of `ranked`. */
 export function reportOf(failed) {
   const isOpen = (test, at) => (at < OPEN_TESTS && !test.isRepeat) || test.how === "hung";
   const others = failed.filter((test, at) => !isOpen(test, at));
-  const names = others.slice(0, NAMED_TESTS).map(({ name }) => `✗ ${name}`);
+  const names = others.slice(0, NAMED_TESTS).map(({ name, title = name }) => `✗ ${title}`);
   const open = [...failed.filter(isOpen).flatMap(linesOf), ...names];
   const lines = [...open, ...others.flatMap(linesOf)];
   const fold = { from: open.length, to: lines.length, count: others.length };

@@ -3,6 +3,7 @@
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
 import { TracePlayer } from "../animation/player.js";
 import { button, make } from "../dom.js";
+import { runsShown } from "./repair.js";
 import { isOfFill, platformNote, shortName, textIn, unexecuted } from "./tests.js";
 
 const region = (label, text) =>
@@ -60,6 +61,7 @@ export class ResultNotes {
     const edited = Object.keys(files).filter((path) => files[path] !== edits.originals[path]);
     // The chapter's explanation holds only for the bug as the chapter shows it.
     if (result.isCaught && !edited.length) this.#explain(bugBox);
+    this.#above.append(...runsShown(result, this.chapter, bug?.file));
     if (result.trace) this.#play(result.trace);
     if (result.leading) this.#describeTest(result.leading);
     const joined = (texts) => edited.map((path) => texts[path]).join("\n");
@@ -68,7 +70,7 @@ export class ResultNotes {
     if (!result.tests.length) return;
     if (edited.length || !bug || result.passed) this.say(this.#scope(result, pack, files, edited));
     const signs = { passed: "✓", skipped: "–", stopped: "–" };
-    const tests = result.tests.map(({ name, how }) => `${signs[how] ?? "✗"} ${name}`);
+    const tests = result.tests.map((test) => `${signs[test.how] ?? "✗"} ${test.title ?? test.name}`);
     this.#below.append(fold(_("The result of each test"), tests.join("\n")));
   }
 
@@ -117,18 +119,21 @@ export class ResultNotes {
   }
 
   /** Says which code was tested, and what a pass does not show. */
-  #scope({ passed, tests }, pack, files, edited) {
+  #scope({ passed, tests, runs }, pack, files, edited) {
     const { functions, threads } = this.chapter;
     const missed = edited.flatMap((path) =>
       unexecuted(functions[path], textIn(pack, path), files[path]),
     );
+    const whichRan = tests.some(({ name, how }) => isOfFill(pack, name) && how !== "stopped")
+      ? _("Only the tests of this chapter and of its Fill exercise ran.")
+      : _("Only this chapter's tests ran.");
     return joinSentences(
       edited.length
         ? _("The run included your edits of {files}.", { files: listed(edited.map(shortName)) })
         : _("You have not edited the code."),
-      tests.some(({ name, how }) => isOfFill(pack, name) && how !== "stopped")
-        ? _("Only the tests of this chapter and of its Fill exercise ran.")
-        : _("Only this chapter's tests ran."),
+      runs
+        ? _("Only the tests for this attempt ran; the finished function may have to do more.")
+        : whichRan,
       missed.length &&
         _("The chapter's tests never execute {names}, which you changed.", {
           names: listed(missed),

@@ -7,11 +7,11 @@
 //   threads     whether the tests run under the explorer
 //   functions   for each editable file, [name, first line, last line, whether a test executes it]
 //   bugs        {number, file, line, before, after, test, variant}; `number` is its box, from 0
-//   attempts    like `bugs`, with the name `attempt` instead of `number`, and runTests' `options`
+//   attempts    {attempt, name, file, line, before, after, repair, variant}; `name` is the function
 //   commands    {filter, omitted} for each test command: see runTests
 
 import { _ } from "../../../../drawing/language.js";
-import { button, make } from "../dom.js";
+import { among, button, make } from "../dom.js";
 import { stateOf } from "../products.js";
 
 const place = document.querySelector("raft-listings");
@@ -63,8 +63,12 @@ function addButtons(listings) {
   }
   for (const bug of chapter.attempts) {
     const box = document.getElementById(`attempt-${bug.attempt}`);
-    const title = _("Edit this attempt until its tests pass in your browser");
-    if (box) addToCaption(box, opener(_("Repair it"), title, { bug, box }));
+    const invitation = document.getElementById(`repair-${bug.attempt}`);
+    if (!box || !invitation) continue;
+    const sentence = _("Correct the attempt at {name}, and test it here.");
+    const hint = make("span", {}, ...among(sentence, { name: make("code", {}, bug.name) }));
+    invitation.append(opener(_("Repair it"), null, { bug, box }), hint);
+    invitation.hidden = false;
   }
   for (const box of all(".b-run")) {
     const command = chapter.commands[box.textContent.trim().split("\n")[0].slice("$ ".length)];

@@ -15,9 +15,10 @@ import {
 import { linesOf } from "../../../../judge/verdict.js";
 import { ranked, reportOf, sourceOf } from "./failures.js";
 import { traceOf } from "./recorded_run.js";
+import { playedRuns, testOf, titleOf } from "./repair.js";
 
 // A failure in a test's output: see tools/book/wasm/listings/failure_details.hpp.
-const PRINTED_FAILURE = /((?:code|exercises)\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
+const PRINTED_FAILURE = /((?:code|exercises|diagrams)\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
 const RECORDINGS = 4; // the failed tests that may run again in search of a run to play
 const FAILED = ["failed", "crashed", "hung"];
 
@@ -38,13 +39,15 @@ export function withBug(text, { line, before, after }) {
  * is the result of Builder.build, and `start(bytes)` returns a Program. `omitted` are the test
  * files that the pack lacks for this filter. The tests of Fill exercises run last, and only without
  * `filter` and `first`, because a command and a deliberate bug must do what the chapter says.
+ * A `repair` (see repair.js) selects its own tests, and adds `runs` to the result.
  *
  * Returns {passed, headline, lines, fold, tests, isCaught, said, diagnostics, order, leading,
  * trace}. Each of the `tests` is {name, how, said}. `isCaught` says that the test `first` failed
  * before its time limit. `leading` is the {name, sentence, invariants, source} of the first test in
  * `lines`, and `trace` is a failed test's run, for the player.
  */
-export async function runTests(pack, built, { start, filter, omitted, first, tell = () => {} }) {
+export async function runTests(pack, built, options) {
+  const { start, repair, first, tell = () => {} } = options;
   const common = {
     passed: false,
     isCaught: false,
@@ -56,19 +59,18 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
     return { ...common, headline, lines: compiler(built.said) };
   }
   const program = start(built.programs[0].bytes);
-  const isFirst = (name) => declaredName(name) === first;
   try {
-    const selected = await names(program, PATIENT, filter);
-    const all = selected.filter((name) => !isOfFill(pack, name));
-    all.sort((one, other) => isFirst(other) - isFirst(one));
-    if (!filter && !first) all.push(...selected.filter((name) => isOfFill(pack, name)));
-    const tests = await runEach(program, pack, all, tell);
+    const { judged, unjudged = [] } = await chosen(program, pack, options);
+    const results = await runEach(program, pack, [...judged, ...unjudged], tell);
+    const tests = results
+      .slice(0, judged.length)
+      .map((test) => ({ ...test, title: repair && titleOf(pack, test.name) }));
     const candidates = ranked(
       tests
         .filter(({ how }) => FAILED.includes(how))
         .map((test) => ({
           ...test,
-          isOfBug: isFirst(test.name),
+          isOfBug: declaredName(test.name) === first,
           declared: pack.manifest.tests?.[declaredName(test.name)],
         })),
     );
@@ -78,7 +80,8 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
     );
     return {
       ...common,
-      ...described(tests, failed, omitted ?? pack.manifest.omitted),
+      ...described(tests, failed, repair ? [] : (options.omitted ?? pack.manifest.omitted)),
+      runs: repair && playedRuns(pack, repair, results),
       isCaught: failed.some(({ isOfBug, how }) => isOfBug && how !== "hung"),
       leading: failed[0]?.declared && aboutTest(failed[0], pack),
       trace,
@@ -92,6 +95,22 @@ export async function runTests(pack, built, { start, filter, omitted, first, tel
   }
 }
 
+/** Returns the names of the tests to run. The `unjudged` tests only play a run of the example. */
+async function chosen(program, pack, { filter, first, repair }) {
+  const selected = await names(program, PATIENT, filter);
+  if (repair) {
+    const testsOf = (name) => selected.filter((one) => declaredName(one) === testOf(pack, name));
+    const others = repair.runs.filter((run) => !repair.required.includes(run));
+    return { judged: repair.required.flatMap(testsOf), unjudged: others.flatMap(testsOf) };
+  }
+  const isOfStory = (name) => pack.manifest.storyTests.includes(declaredName(name));
+  const isFirst = (name) => declaredName(name) === first;
+  const judged = selected.filter((name) => !isOfFill(pack, name) && !isOfStory(name));
+  judged.sort((one, other) => isFirst(other) - isFirst(one));
+  if (!filter && !first) judged.push(...selected.filter((name) => isOfFill(pack, name)));
+  return { judged };
+}
+
 /** Removes the parameters from a name such as Prefix/Suite.Test/0 or Suite/0.Test. */
 const declaredName = (name) =>
   name.replace(/^(?:\w+\x2f)?([A-Za-z]\w*)(?:\x2f\d+)?(\.\w+).*/, "$1$2");
@@ -99,7 +118,7 @@ const declaredName = (name) =>
 function aboutTest(test, pack) {
   const { invariants, file } = test.declared;
   return {
-    name: test.name,
+    name: test.title ?? test.name,
     sentence: test.checks[0].sentence ?? "",
     invariants,
     source: sourceOf(test, textIn(pack, file)),
@@ -186,7 +205,9 @@ function wrongDeath(done, pattern) {
 function withFailures(test, done) {
   const failures = [...test.said.matchAll(PRINTED_FAILURE)].map(([, place, text]) => place + text);
   const said = printed(test.said, failures).join("\n");
-  return { ...test, failures, message: lastWords({ ...done, said }) };
+  // See tools/book/wasm/listings/story_output.hpp.
+  const how = test.said.includes("[ STOPPED ]") ? "failed" : test.how;
+  return { ...test, how, failures, message: lastWords({ ...done, said }) };
 }
 
 function described(tests, failed, omitted) {
@@ -222,8 +243,9 @@ function described(tests, failed, omitted) {
 const remark = (sentence, items, sign = "–") =>
   items.length ? [`${sign} ${sentence.replace("{names}", () => listed(items))}`] : [];
 
-/** Returns texts such as "Election (24)". */
+/** Returns texts such as "Election (24)". The few tests of a repair are listed by their titles. */
 function bySuite(tests) {
+  if (tests[0]?.title) return [...new Set(tests.map(({ title }) => declaredName(title)))];
   const suites = tests.map(({ name }) => name.split(".")[0]);
   const count = (suite) => suites.filter((other) => other === suite).length;
   return [...new Set(suites)].map((suite) => `${suite} (${count(suite)})`);

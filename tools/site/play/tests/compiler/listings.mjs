@@ -3,8 +3,8 @@
 //   node listings.mjs REQUEST.json RESULTS.json
 //
 // The request is {place, native, runs}; world.mjs describes the first two. A run is {pack, files,
-// bug, filter}: the path of a pack, and optionally edited texts by path, a deliberate bug, and
-// GoogleTest's filter. Each result is that of runTests.
+// bug, filter, repair}: the path of a pack, and optionally edited texts by path, a deliberate bug,
+// and two options of runTests. Each result is that of runTests.
 import { readFileSync, writeFileSync } from "node:fs";
 import { unpack } from "../../js/compiler/archive.js";
 import { runTests, textIn, withBug } from "../../js/listings/tests.js";
@@ -30,11 +30,11 @@ const { place, native, runs } = JSON.parse(readFileSync(request, "utf8"));
 const made = await builder(place, native);
 const results = [];
 try {
-  for (const { pack: path, files = {}, bug, filter } of runs) {
+  for (const { pack: path, files = {}, bug, filter, repair } of runs) {
     const pack = unpack(archive(path));
     if (bug) files[bug.file] = withBug(textIn(pack, bug.file), bug);
     const built = await made.build(pack, files);
-    results.push(await runTests(pack, built, { start, filter, first: bug?.test }));
+    results.push(await runTests(pack, built, { start, filter, repair, first: bug?.test }));
   }
 } finally {
   made.tools.close?.();
