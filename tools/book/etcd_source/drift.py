@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping
+from difflib import SequenceMatcher
 from functools import cache
 from pathlib import Path
 
@@ -42,10 +43,13 @@ class Drift:
             shift = to.first - parent.first
             return Link(file.path, link.first + shift, link.last + shift)
         diff = self._diff(link, "-U0", "--histogram", "--", link.path, file.path)
-        moved = Link(file.path, _line(diff, link.first)[0], _line(diff, link.last)[1])
+        before = ranges.lines(self.old, Link(link.path))
+        first = _closest(before, link.first, after, _line(diff, link.first))[0]
+        last = _closest(before, link.last, after, _line(diff, link.last), first)[1]
+        moved = Link(file.path, first, last)
         if not self.is_same(link, moved):
             # git reports code that has moved within its file as deleted and added.
-            text, before = ranges.lines(self.old, link), ranges.lines(self.old, Link(link.path))
+            text = ranges.lines(self.old, link)
             if len(_starts(text, before)) == len(starts := _starts(text, after)) == 1:
                 return Link(file.path, starts[0], starts[0] + len(text) - 1)
         return moved if moved.first <= moved.last else None
@@ -79,6 +83,19 @@ def _line(diff: str, number: int) -> tuple[int, int]:
             return new, new + added - 1
         shift += added - removed
     return number + shift, number + shift
+
+
+def _closest(
+    before: list[str], number: int, after: list[str], span: tuple[int, int], start: int = 1
+) -> tuple[int, int]:
+    """Narrows the replacement of a line to its most similar line from `start` on, if it has any."""
+    line = "".join(before[number - 1 : number])
+    found = max(
+        range(max(start, span[0]), min(span[1], len(after)) + 1),
+        key=lambda n: SequenceMatcher(None, line, after[n - 1]).ratio(),
+        default=0,
+    )
+    return (found, found) if found else span
 
 
 def _starts(text: list[str], file: list[str]) -> list[int]:

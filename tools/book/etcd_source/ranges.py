@@ -3,11 +3,15 @@
 The recorded facts have a row `text TARGET DIGEST` for each range. Unlike the other facts, a digest
 survives a change of the pins, and only `./book repin --accept` replaces it. Until then the row ends
 in `changed`, so that the check also fails on a machine without etcd's source.
+
+A deleted range has `gone:N` as its digest. N counts the references that have moved to the same
+lines, and the row cannot be accepted while the range has more references than that.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Mapping
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path
 from typing import NamedTuple
 
@@ -16,7 +20,7 @@ from weave import digests
 from weave.etcd import facts, links
 from weave.etcd.links import Link
 
-PREFIX = "text "
+PREFIX, GONE = "text ", "gone:"
 
 
 class Row(NamedTuple):
@@ -62,14 +66,23 @@ def compared(rows: set[Row], linked: set[Link], repositories: Mapping[str, Path]
     return kept | {Row(link, now[link]) for link in new if lines(repositories, link)}
 
 
-def errors(references: Iterable[Reference], known: set[Row], current: set[Row]) -> list[str]:
+def gone(references: Iterable[Reference], rows: set[Row]) -> set[Link]:
+    """Returns the deleted ranges that a reference still names."""
+    uses = Counter(one.link for one in references)
+    deleted = (row for row in rows if row.digest.startswith(GONE))
+    return {row.link for row in deleted if uses[row.link] > int(row.digest.removeprefix(GONE))}
+
+
+def errors(references: Sequence[Reference], known: set[Row], current: set[Row]) -> list[str]:
     """Names each reference whose text has changed, or whose current row is not in the record."""
     changed = {row.link for row in current if row.is_changed}
     verified = {row.link for row in current & known}
-    found = []
+    found, deleted = [], gone(references, current)
     for one in references:
         place = f"{one.file}:{one.line}: the text of {one.link}"
-        if one.link in changed:
+        if one.link in deleted:
+            found.append(f"{place} is gone; correct or remove the reference")
+        elif one.link in changed:
             remedy = f"correct the range, or reread it and run ./book repin --accept {one.link}"
             found.append(f"{place} has changed; {remedy}")
         elif one.link not in verified:

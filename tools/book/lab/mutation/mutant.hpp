@@ -1,5 +1,5 @@
 // The run-time switch of `./book mutants`, which copies this file to code/base/ in its
-// own tree. Tested by tools/book/tests/lab/mutation/test_schemata.py.
+// own tree. Tested by tools/book/tests/lab/mutation/test_mutation_schemata.py.
 #pragma once
 
 /// Returns whether mutant `number` is active in this process, and records that it was

@@ -61,6 +61,10 @@ def book_for(lines: list[str], file: str = "node.go") -> dict[str, str]:
     return {name: text.format(*numbers, file=file) for name, text in BOOK.items()}
 
 
+def pins() -> str:
+    return "\n".join(f'"{one.tag}", "{one.commit}"' for one in PINNED.values())
+
+
 class Project:
     """A book whose pins name the tag v1 of a repository."""
 
@@ -74,8 +78,7 @@ class Project:
             monkeypatch.setenv(f"BOOK_{key.upper()}_REPOSITORY", str(self.upstream))
         monkeypatch.setitem(PINNED, "etcd", checkouts.resolve("etcd", "main"))
         self.pin("v1")
-        pins = "\n".join(f'"{one.tag}", "{one.commit}"' for one in PINNED.values())
-        for name, text in {**book_for(OLD), repin.PINS: pins}.items():
+        for name, text in {**book_for(OLD), repin.PINS: pins()}.items():
             (root / name).parent.mkdir(parents=True, exist_ok=True)
             (root / name).write_text(text)
         assert not self.failures(rewrite=True)
@@ -94,6 +97,10 @@ class Project:
     def pin(self, tag: str) -> None:
         self.monkeypatch.setitem(PINNED, "raft", checkouts.resolve("raft", tag))
         self.monkeypatch.setattr(facts, "HEADER", [f"# {tag}"])
+
+    def add(self, page: str) -> None:
+        (self.root / "chapters/b.rst").write_text(page)
+        assert not self.failures(rewrite=True)
 
     def move(self) -> None:
         repin.run(self.root, {"raft": "v2"}, True, [])
@@ -181,9 +188,53 @@ def test_a_deleted_line_fails_until_its_reference_is_corrected(project, capsys):
     project.move()
     assert f"{PAGE}:2: node.go#L12 is gone" in capsys.readouterr().out
     assert project.failures(rewrite=True) == {f"{PAGE}:2"}
+    with pytest.raises(Refusal, match="is gone"):
+        repin.run(project.root, {}, False, ["node.go#L12"])
     (project.root / PAGE).write_text(project.texts()[PAGE].replace("#L12", "#L11"))
     assert project.failures(offline=True) == {f"{PAGE}:2"}
     assert not project.failures(rewrite=True)
+
+
+def test_a_range_that_moves_onto_a_deleted_one_is_accepted_after_the_correction(project):
+    project.add("See :etcd:`the next line <node.go#L13>`.\n")
+    project.release(OLD[:11] + OLD[12:])
+    project.move()
+    with pytest.raises(Refusal, match="is gone"):
+        repin.run(project.root, {}, False, ["node.go#L12"])
+    (project.root / PAGE).write_text(project.texts()[PAGE].replace("#L12", "#L11"))
+    repin.run(project.root, {}, False, ["node.go#L12"])
+    assert not project.failures(rewrite=True)
+
+
+def test_a_changed_line_is_followed_without_its_new_neighbours(project):
+    project.release([*OLD[:11], "before()", "statement12(more)", "after()", *OLD[12:]])
+    project.move()
+    assert "<node.go#L13>" in project.texts()[PAGE]
+
+
+def test_a_changed_body_is_reported_and_fails_no_check(project, capsys):
+    code = ["func a() {", "\tcopy()", "}", "func b() {", "\tkeep()", "}"]
+    project.release(OLD + code, tag="v1.1")
+    project.pin("v1.1")
+    (project.root / repin.PINS).write_text(pins())
+    project.add("See :etcd:`a <node.go#L21>`\nand :etcd:`b <node.go#L24>`.\n")
+    project.release([*SHIFTED, code[0], "\tshare()", *code[2:]])
+    project.move()
+    report = capsys.readouterr().out
+    assert places(report) == {"chapters/b.rst:1"} and "-\tcopy()\n    +\tshare()" in report
+    assert not project.failures(rewrite=True)
+
+
+def test_a_flag_that_vanished_is_reported_where_a_page_names_it(project, monkeypatch, capsys):
+    flags = [f'fs.UintVar(&n, "{name}", 5, "")' for name in ("max-snapshots", "max-wals")]
+    (project.upstream / "server/embed").mkdir(parents=True)
+    project.release(flags, "server/embed/config.go", "v1.1")
+    monkeypatch.setitem(PINNED, "etcd", checkouts.resolve("etcd", "v1.1"))
+    project.add("Set ``--max-wals``\nand ``--max-snapshots=5``.\n")
+    project.release(flags[1:], "server/embed/config.go")
+    repin.run(project.root, {"etcd": "v2"}, False, [])
+    found = [line for line in capsys.readouterr().out.splitlines() if "the flag" in line]
+    assert found == ["chapters/b.rst:2: the flag --max-snapshots is gone"]
 
 
 def test_the_lines_of_a_deleted_file_cannot_be_accepted(project, capsys):
