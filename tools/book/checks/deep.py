@@ -69,6 +69,7 @@ IN_BROWSERS = (
 )
 PAGES_COMPILER = (
     *("exercises", "tools/book/listings", "tools/book/wasm", "tools/raftcheck/core"),
+    *("diagrams/stories", "tools/book/scenes"),
     *(*PLAYER, "package-lock.json"),
 )
 
@@ -692,7 +693,7 @@ def _in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "listings",
             "the tests that a chapter runs in the page pass, and catch its deliberate bugs",
             listings.check,
-            (*TREE, *WEAVE, "chapters", "diagrams/stories", *PAGES_COMPILER),
+            (*TREE, *WEAVE, "chapters", *PAGES_COMPILER),
             depth=Depth.DEEP,
             needs=("compiler",),
         ),

@@ -2,10 +2,14 @@
 
 from __future__ import annotations
 
+import json
+import re
+import shutil
 from collections.abc import Collection
+from dataclasses import replace
 from pathlib import Path
 
-from book.common import saved, terminal
+from book.common import process, saved, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
 from book.scenes import story_program
@@ -31,19 +35,26 @@ def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) 
     chosen = [_choice("run", run, tests)] if run else list(tests)
     attempt = _choice("attempt", attempt, [one.name for one in known]) if attempt else ""
     code = story_program.needed_files(history.tree(stage), story)
+    edited: dict[str, str] = {}  # the reader's paths of the files that differ from the book's
     if tree:
-        code = story_program.needed_files(_read_tree(tree, code, stage.name), story)
+        own = story_program.needed_files(_read_tree(tree, code, stage.name), story)
+        edited = {name: shown(tree / name) for name in own if own[name] != code.get(name)}
+        # The compiler gets copies, but its messages must name the reader's files.
+        code = {
+            name: f"#line 1 {json.dumps(shown(tree / name), ensure_ascii=False)}\n{text}"
+            for name, text in own.items()
+        }
     else:
         code = story_program.instrumented(code, story, known)
     where = BUILD / "examples" / slug
     with exclusive(where.with_suffix(".lock")):
         with terminal.step_before_output()("Compiling the example"):
-            story_program.build(sources[slug], code, where)
+            story_program.build(sources[slug], code, where, with_lines=bool(tree))
         results = []
         for name in chosen:
             if not run:
                 terminal.line(f"\n{name}:", "bold")
-            results.append(story_program.play(where, tests[name], attempt))
+            results.append(_located(story_program.play(where, tests[name], attempt), where, edited))
             _print(results[-1], with_result=not attempt and (bool(tree) or not results[-1].passed))
     return bool(attempt) or all(result.passed for result in results)
 
@@ -62,6 +73,20 @@ def _read_tree(tree: Path, needed: Collection[str], stage: str) -> dict[str, str
         raise Refusal(f"{shown(tree)} has no {missing[0]}", remedy)
     paths = (path for path in tree.glob("code/**/[!.]*.[ch]pp") if path.is_file())
     return {p.relative_to(tree).as_posix(): saved.text(p.read_bytes(), shown(p)) for p in paths}
+
+
+def _located(
+    result: story_program.Played, where: Path, edited: dict[str, str]
+) -> story_program.Played:
+    """Adds the innermost line of an edited file that was on the stack of a crash."""
+    calls = [address for kind, address in result.records if kind == "CALL"]
+    if result.passed or not calls or not shutil.which("addr2line"):
+        return result
+    places = process.run(["addr2line", "-e", where / "story", *calls], timeout=60).output
+    for name, line in re.findall(r"(?=/(code/.*):([1-9]\d*))", places):
+        if name in edited:
+            return replace(result, lines=[*result.lines, f"  at {edited[name]}:{line}"])
+    return result
 
 
 def _print(result: story_program.Played, with_result: bool) -> None:

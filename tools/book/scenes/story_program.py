@@ -24,6 +24,7 @@ from weave.pages.attempts import Attempt
 from weave.pages.stories import FOLDER
 
 SOURCES = ROOT / FOLDER
+CRASH_CALLS = Path(__file__).with_name("crash_calls.cpp")
 TEXT_HEADER = "code/base/text.hpp"  # story.hpp needs it, and the first stages lack it
 LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
 # Parts of these modules need other libraries, so a header brings only the sources named after it.
@@ -35,9 +36,11 @@ LITERAL = r'"(?:[^"\\]|\\.)*"'
 LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
 FIELD = re.compile(rf"\.(\w+) =\s*((?:{LITERAL}\s*)+|true)")
 EXAMPLE = re.compile(r"^TEST(?:_F)?\(Example, (\w+)\)", re.MULTILINE)
-RECORD = re.compile(r"^(PICTURE|VALUES|FAILURE) (.*)\n?", re.MULTILINE)
+RECORD = re.compile(r"^(PICTURE|VALUES|FAILURE|CALL) (.*)\n?", re.MULTILINE)
 # RAFT_CHECK's message. Its line number is wrong in the copy, and its condition may be withheld.
 BROKEN_INVARIANT = re.compile(r"^\S+:\d+: (broken invariant: .*?) \(.*", re.MULTILINE)
+# The compiler's note on the generated files, which a reader does not have.
+INCLUDED_FROM = re.compile(r"^(In file included| +) from (stage|test)\.cpp:.*\n", re.MULTILINE)
 TIMEOUT_SECONDS = 30
 PRELUDE = """#pragma once
 #include <sstream>
@@ -66,11 +69,19 @@ def runs(story: str) -> dict[str, str]:
 
 
 def build(
-    source: Path, code: Mapping[str, str], where: Path, story: str = "", apart: Sequence[str] = ()
+    source: Path,
+    code: Mapping[str, str],
+    where: Path,
+    story: str = "",
+    apart: Sequence[str] = (),
+    with_lines: bool = False,
 ) -> None:
     """Builds the story and `code` in `where`. Raises Refusal if they do not compile. `story`
-    replaces the text of `source`, and each file in `apart` is compiled separately."""
+    replaces the text of `source`, and each file in `apart` is compiled separately. A program
+    `with_lines` records a CALL for each address on its stack when it crashes."""
     files = dict(code)
+    if with_lines:
+        files[CRASH_CALLS.name] = CRASH_CALLS.read_text(encoding="utf-8")
     if TEXT_HEADER not in files:
         files[TEXT_HEADER] = (ROOT / TEXT_HEADER).read_text(encoding="utf-8")
     together = sorted(name for name in files if name.endswith(".cpp") and name not in apart)
@@ -85,18 +96,19 @@ def build(
     def run(*command: str) -> None:
         done = process.run(command, cwd=where, env=cmake.cache_env(), timeout=cmake.PATIENCE)
         if not done.ok:
-            raise Refusal(f"the code does not compile:\n{done.output}", "correct the first error")
+            errors = INCLUDED_FROM.sub("", done.output)
+            raise Refusal(f"the code does not compile:\n{errors}", "correct the first error")
 
     compiler = cmake.quick_compiler() or "g++"
     launcher = ["ccache"] if shutil.which("ccache") else []
     flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
-    flags.append("-ffunction-sections")
+    flags += ["-ffunction-sections", *(["-g1", "-gdwarf-4"] if with_lines else [])]
     units = [*apart, "stage.cpp", "test.cpp", "story.cpp"]
     for unit in units:
         run(*launcher, compiler, *flags, "-c", unit, "-o", f"{unit}.o")
     # A function that the story never calls may refer to sources or libraries that are absent.
     gmock = ["-lgmock"] if any("<gmock/" in text for text in files.values()) else []
-    link = ["-Wl,--gc-sections", *gmock, "-lgtest", "-pthread"]
+    link = ["-Wl,--gc-sections", *gmock, "-lgtest", "-pthread", "-no-pie"]
     run(compiler, *(f"{unit}.o" for unit in units), *link, "-o", "story")
 
 

@@ -46,6 +46,7 @@ export async function checkListings({ check, axe, browser, root }) {
   const options = { viewport: { width: 1366, height: 768 } };
   const { page, complaints, asked, close } = await arrives(browser, address, undefined, options);
   const it = hands(page);
+  const repair = (attempt) => page.locator(`#repair-${attempt} button`).click();
   const step = (name, body) =>
     check(`listings: ${name}`, async () => {
       await body();
@@ -120,15 +121,47 @@ export async function checkListings({ check, axe, browser, root }) {
 
   await step("an attempt fails until it is repaired, and its edit has its own key", async () => {
     await page.goto(`${root}chapters/log.html`);
-    await page.locator("#attempt-keep-matching .listing-open").click();
-    assert.match(await it.result(), /✗ /);
+    await repair("keep-matching");
+    assert.match(await it.result(), /✗ the run empty-message\n.*only up to index 2/);
+    const [mine, books] = await it.part(".listing-example[open] pre").allInnerTexts();
+    assert.match(mine, /committed 5\n+apply \[3\/t2/);
+    assert.match(books, /committed 2\n+apply \[\]/);
+    for (const colorScheme of ["dark", "light"]) {
+      await page.emulateMedia({ colorScheme });
+      assert.ifError((await axe(page, "raft-listings, .b-repair")) || null);
+    }
     await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
-    assert.match(await it.run(), /ran and passed\./);
+    assert.match(await it.run(), /ran and passed\..*empty-message ends as it should/s);
+    assert.equal(await it.part(".listing-example mark").count(), 0);
     const keys = await page.evaluate(() => Object.keys(localStorage));
     assert.deepEqual(
       keys.filter((key) => key.includes("listings/log/")),
       ["raft-step-by-step.listings/log/attempt:keep-matching/code/raft/log.cpp"],
     );
+  });
+
+  await step("a repair that does no work, crashes or loops gets a verdict", async () => {
+    await repair("check-range");
+    await it.result();
+    for (const [code, expected] of [
+      ["return;", /✗ Repair\.Drops.*must drop entries 4 to 6/s],
+      ["entries_.drop(entries_[99].index);", /broken invariant.*log_unstable\.cpp:\d+/s],
+      ["for (volatile bool on = true; on;) {}", /✗ the run late-report.*did not finish.*Not run/s],
+    ]) {
+      await it.replace("entries_.drop(id", `${code} entries_.drop(id`);
+      assert.match(await it.run(), expected);
+      await it.press("Reset");
+    }
+  });
+
+  await step("after a reset, an attempt still leads back to the reader's code", async () => {
+    await it.part(".ex-notice").getByRole("button", { name: "Back to my code" }).waitFor();
+    await repair("check-range");
+    await it.result();
+    assert.match(await it.part(".ex-notice").innerText(), /This copy has the attempt/);
+    await it.press("Back to my code");
+    await it.result();
+    assert.doesNotMatch(await it.run(), /Repair|Example/);
   });
 
   await step("at 390 px, removing the result channel's buffer blocks the loop", async () => {

@@ -16,6 +16,8 @@ ATTEMPTS = """
 symbol = "base::Counter::add"
 harms = { one = "count 0" }
 body = "last_ = value;"
+requires = ["one"]
+repair = "++n_;"
 
 [double]
 symbol = "base::Counter::add"
@@ -27,6 +29,8 @@ PAGE = """
 
 .. example:: one
    :attempt: forget
+
+.. repair:: forget
 
 .. attempt:: double
 
@@ -58,12 +62,13 @@ def test_the_page_highlights_changed_lines_marked_lines_and_the_harm(tree):
     assert lines_of(html, "x-marked") == ["n_ += 2;", "b += 2;", "b += 3;"]
     assert lines_of(html, "hll") == ["count 0"]
     assert "Attempt 2: not the final code" in html and "add &lt;b&gt;" in html
+    assert re.search(r'id="repair-forget"[^>]* hidden></div>', html)
 
 
 def test_a_handout_withholds_the_attempts_at_a_withheld_function(tree):
     html = page(tree, WITHHELD)
     assert "x-attempt" not in html and "count 0" in html
-    assert "--attempt" not in html and "--tree" not in html
+    assert "--attempt" not in html and "--tree" not in html and "b-repair" not in html
 
 
 def test_an_attempt_that_lacks_a_hidden_line_must_say_why(tree):
@@ -75,7 +80,14 @@ def test_an_attempt_that_lacks_a_hidden_line_must_say_why(tree):
     assert "as the attempt forget does" in str(error)
 
 
-@pytest.mark.parametrize("old, new", [("harms", "#"), ("body", "bdy"), ("[forget]", "[A.b]")])
+def test_a_repair_must_also_pass_what_the_earlier_attempts_require(tree):
+    tree.write(attempts.file_of("first"), ATTEMPTS + 'requires = ["A.B"]\nrepair = "++n_;"')
+    assert attempts.named(tree.history(), "first", "double").required == ["A.B", "one"]
+
+
+@pytest.mark.parametrize(
+    "old, new", [("harms", "#"), ("body", "bdy"), ("[forget]", "[A.b]"), ("repair", "#")]
+)
 def test_a_faulty_file_is_named(tree, old, new):
     tree.write(attempts.file_of("first"), ATTEMPTS.replace(old, new))
     with pytest.raises(WeaveError, match=r"first\.toml"):

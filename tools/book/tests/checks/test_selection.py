@@ -45,6 +45,7 @@ def test_groups_cover_every_chapter_that_has_their_subject():
     assert named("chapter-log") == {
         "stage-LOG",
         "story-log",
+        "repairs-log",
         "outputs-log",
         "breaks-log",
         "exercises-log",

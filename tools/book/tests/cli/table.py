@@ -143,6 +143,23 @@ AUTHOR = (
         r"apply \[3/t2.*\n.*This run goes wrong",
         status=1,
     ),
+    Row(
+        "sed -i 's/if (conflict != 0)/if (last > lastIndex())/' mine/code/raft/log.cpp && "
+        "./book example log late-message --tree mine",
+        "must replace the conflicting entries",
+        status=1,
+    ),
+    Row(
+        "sed -i 's/entries_.drop(id.index + 1)/entries_.drop(entries_[99].index)/' "
+        "mine/code/raft/log_unstable.cpp && ./book example log late-message --tree mine",
+        r"aborted: .*\n  at mine/code/raft/log_unstable\.cpp:\d+\n",
+        status=1,
+    ),
+    Row(
+        "echo mistake >> mine/code/raft/log.cpp && ./book example log --tree mine",
+        r"compile:\nmine/code/raft/log\.cpp:\d+",
+        status=1,
+    ),
     Row("./book scene rendezvous --svg scene.svg && cat scene.svg", "</svg>"),
     Row('cp -v "$ROOT/diagrams/scenarios/asks_first.txt" .', "asks_first"),
     Row("./book scenario asks_first.txt --rewrite --svg run.svg && cat run.svg", "</svg>"),

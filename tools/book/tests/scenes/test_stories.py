@@ -1,12 +1,13 @@
 """A story's recording follows the code that it runs, and a false story is not recorded."""
 
 import json
+from dataclasses import replace
 from types import SimpleNamespace
 
 import pytest
 
 from book.common.refusal import Refusal
-from book.scenes import stories, story_program
+from book.scenes import repairs, stories, story_program
 from weave.pages.attempts import Attempt
 from weave.trees.history import History
 
@@ -62,7 +63,7 @@ def test_changes_and_values_are_recorded_until_the_code_contradicts_the_story(re
 
 
 def attempt(name, body, **keys):
-    symbol = SimpleNamespace(file=FILE, first_line=1, last_line=4)
+    symbol = SimpleNamespace(name="twice", file=FILE, first_line=1, last_line=4)
     return Attempt(name, None, symbol, CODE.splitlines(), None, body, **{"harms": {}} | keys)
 
 
@@ -115,3 +116,63 @@ def test_a_story_that_reaches_the_http_header_compiles_no_tls():
 def test_a_line_must_occur_once(count):
     with pytest.raises(Refusal, match=f"{count} lines of {FILE}"):
         story_program.instrumented({FILE: CODE * count}, STORY)
+
+
+REPAIRS = """
+TEST(Repair, DoublesFive) {
+  EXPECT_EQ(twice(5), 10);
+}
+#ifndef __wasm__
+TEST(Example, WithThreads) {}
+#else
+int inThePage;
+#endif
+"""
+
+
+@pytest.fixture
+def problems(tmp_path):
+    source = tmp_path / "small.cpp"
+    source.write_text(STORY + REPAIRS)
+    keys = {"body": "return n * n;", "repair": "return n + n;", "requires": ["of-three"]}
+    return lambda **changed: "\n".join(
+        repairs.problems(
+            source, {FILE: CODE}, [], tmp_path / "b", [attempt("square", **keys | changed)]
+        )
+    )
+
+
+def test_only_the_repair_may_pass_what_an_attempt_requires(problems):
+    assert not problems()
+    assert "the repair of square fails of-three" in problems(repair="return n;")
+    assert "fails this body:\nreturn n + 3;" in problems(wrong=["return n + 3;"])
+    assert not problems(wrong=["return n + 3;"], requires=["of-three", "Repair.DoublesFive"])
+    assert "fails this body:\nreturn n + n;" in problems(body="return n + n;")
+
+
+@pytest.mark.parametrize("name", ["with-threads", "Repair.Absent"])
+def test_an_attempt_requires_only_what_the_page_can_run(problems, name):
+    with pytest.raises(Refusal, match=f"the page has no test or run {name}"):
+        problems(requires=[name])
+
+
+def test_the_page_compiles_only_the_used_tests_on_their_own_lines():
+    story = STORY + REPAIRS
+    text = repairs.page_story(story, [attempt("a", "", requires=["Repair.DoublesFive"])])
+    assert text.count("TEST(") == 1 and "#" not in text.partition("TEST(")[2]
+    for line in ("int inThePage;", "  EXPECT_EQ(twice(5), 10);"):
+        assert text.split("\n").index(line) == story.split("\n").index(line)
+
+
+@pytest.mark.parametrize(
+    "head, results",
+    [
+        ("template <typename T>\nvoid A::twice(T n)", [""]),
+        ("bool A::twice(int n) const", ["false", "true"]),
+        ("std::optional<bool> twice(int n)", ["{}"]),
+        ("base::Result<a::B> A::twice(int n)", ["a::B{}", "base::Errc{1}"]),
+    ],
+)
+def test_an_idle_body_returns_each_trivial_constant(head, results):
+    one = replace(attempt("a", "work();"), real=f"{head} {{\n}}".split("\n"))
+    assert repairs.idle_bodies(one) == [f"return {result};" for result in results]

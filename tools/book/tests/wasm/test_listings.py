@@ -132,6 +132,19 @@ def test_a_bug_must_be_caught_in_time_and_explained(change, problem):
     assert problem in listings.problem_of(run, caught | change)
 
 
+@pytest.mark.parametrize(
+    "run, result, problem",
+    [
+        ({"bug": {}}, {"passed": True}, "the attempt fails no run"),
+        ({"bug": {}}, {"passed": False}, "the attempt fails no run"),  # it does not compile
+        ({"bug": {}, "isRepair": True}, {"passed": False}, "the repair does not pass"),
+        ({}, {"runs": [{"run": "a", "lines": ["1"], "expected": ["2"]}]}, "the run a differs"),
+    ],
+)
+def test_the_page_must_agree_with_the_native_checks_of_an_attempt(run, result, problem):
+    assert problem in listings.problem_of({"repair": {}} | run, {"tests": []} | result)
+
+
 def test_two_bugs_of_one_test_are_distinct_and_run_all_tests(history):
     runs = listings.runs_of(history, history.story.chapter("write-ahead-log"))
     bugs = [run for run in runs if "bug" in run and "attempt" not in run["bug"]]

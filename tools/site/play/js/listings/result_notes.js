@@ -70,7 +70,9 @@ export class ResultNotes {
     if (!result.tests.length) return;
     if (edited.length || !bug || result.passed) this.say(this.#scope(result, pack, files, edited));
     const signs = { passed: "✓", skipped: "–", stopped: "–" };
-    const tests = result.tests.map((test) => `${signs[test.how] ?? "✗"} ${test.title ?? test.name}`);
+    const tests = result.tests.map(
+      (test) => `${signs[test.how] ?? "✗"} ${test.title ?? test.name}`,
+    );
     this.#below.append(fold(_("The result of each test"), tests.join("\n")));
   }
 
