@@ -216,6 +216,24 @@ export async function checkWriteItEditors(tools) {
   };
   await visitor(tools)("write it: saved work opens, and a pass reveals the answer", body, LAPTOP);
 
+  // The answer, truncateAndAppend, shares its file with stableTo, the function of check-range.
+  await visitor(tools)(
+    "write it: Repair it opens an editor, or is absent",
+    async ({ page, go }) => {
+      const button = (attempt) => page.locator(`#repair-${attempt} button`);
+      await go("chapters/log");
+      const key =
+        "raft-step-by-step.listings/log/attempt:cut-and-append/code/raft/log_unstable.cpp";
+      await store(page, key, { format: 1, base: 1, text: "// My repair\n" });
+      await button("check-range").waitFor();
+      await page.locator(SWITCH).check();
+      ok(await button("check-range").isHidden(), "the button leads to the answer's file");
+      ok(await button("always-replace").isVisible());
+      await button("cut-and-append").click();
+      await page.locator("raft-listings").getByText("My repair").waitFor({ timeout: TIMEOUT_MS });
+    },
+  );
+
   // "Run" names no file, so the editor opens its first file, which has this chapter's answer.
   await visitor(tools)("write it: Run does not show the answer's file", async ({ page, go }) => {
     await turnOn(page);
