@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Mapping, Sequence
+from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace
 from pathlib import Path
 
@@ -15,6 +16,7 @@ from weave.pages.attempts import Attempt
 
 NATIVE_ONLY = re.compile(r"^#ifndef __wasm__\n(.*?^)#(?:else\n(.*?^)#)?endif.*?$", re.M | re.S)
 ROOT_OF_SCRIPTS = "code/rafttest/testdata_test.cpp"
+MAX_WAITING = 12  # bodies at a time; one that blocks a thread is idle until its time limit
 
 
 def page_story(story: str, attempts: Sequence[Attempt]) -> str:
@@ -81,7 +83,8 @@ def judge(
                 return "\n".join([f"fails {name}", *played.failures[:1], *played.lines[-1:]])
         return ""
 
-    return [failure(one) for one in numbered]
+    with ThreadPoolExecutor(MAX_WAITING) as pool:
+        return list(pool.map(failure, numbered))
 
 
 def problems(

@@ -28,6 +28,8 @@ def of(history: History, slug: str) -> Example | None:
     path = f"{stories.FOLDER}/{slug}.cpp"
     text = (ROOT / path).read_text(encoding="utf-8")
     files = {path: repairs.page_story(text, offered)}
+    if not history.text(offered[0].stage, story_program.TEXT_HEADER):
+        files[story_program.TEXT_HEADER] = (ROOT / story_program.TEXT_HEADER).read_text("utf-8")
     for header in story_program.SOURCES.glob("*.hpp"):
         place = f'#line 1 "{stories.FOLDER}/{header.name}"\n'
         files[f"code/{header.name}"] = place + header.read_text(encoding="utf-8")
