@@ -171,7 +171,10 @@ def _review_class(batch: Batch, directory: Path, found: list[Submission], box: S
 
 def _review_result(batch: Batch, submission: Submission, grades: list[Grade]) -> None:
     name, course = submission.name, batch.course
-    newer_work = list(batch.sheet.resubmission(name, course, grades)) if batch.sheet else []
+    newer_work = []
+    if batch.sheet:
+        newer_work = list(batch.sheet.outdated(submission, course.zone))
+        newer_work = newer_work or list(batch.sheet.resubmission(name, course, grades))
     matters = bool(newer_work) or lateness.can_matter(course, name, grades)
     for concern in batch.time_concerns:
         if concern.submission == name:

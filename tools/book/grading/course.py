@@ -3,6 +3,7 @@ that docs/teaching/grading.rst documents every key."""
 
 from __future__ import annotations
 
+from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime
 from pathlib import Path
@@ -135,6 +136,7 @@ class Course:
     variants: int = 1  # the version of the rules by which the seed varies exercises
     later: tuple[Exercise, ...] = ()  # of other sheets; the handout withholds their answers too
     release: releases.Release | None = None  # as the course file names it
+    zone: ZoneInfo | None = None
 
     def days_late(self, name: str, item: Item) -> int:
         """Returns the number of days that have begun since the item was due."""
@@ -216,6 +218,7 @@ def load(
         variants=data.get("variants", 1),
         later=tuple(each for each in _later(file, data, everything) if each.id not in ids),
         release=data.get("release"),
+        zone=_zone(file, data),
     )
 
 
@@ -359,7 +362,11 @@ def _times(file: Path, data: dict[str, Any], worksheet: Path | None = None) -> T
             found = times.with_extensions(
                 found, saved.in_any_case(file.parent / data["extensions"])
             )
-        granted = times.extensions(worksheet, zone) if worksheet and "times" in data else ()
+        if not worksheet:
+            return found
+        with suppress(Refusal):  # with `times`, the worksheet needs no submission times
+            found = replace(found, current=times.load(worksheet, zone, deadlines))
+        granted = times.extensions(worksheet, zone)
         return replace(found, unsaved=tuple(e for e in granted if e not in found.extensions))
     if deadlines:
         raise Refusal(

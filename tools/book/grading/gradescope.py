@@ -22,7 +22,7 @@ from book.common.refusal import Refusal
 from book.cpp import headers
 from book.exercises import build_tree, grading
 from book.exercises.grades import Grade
-from book.grading import batch, copies, marks, prepared, sandbox
+from book.grading import batch, copies, lateness, marks, prepared, sandbox
 from book.grading import course as courses
 from book.grading.course import Course, Item
 from book.grading.submissions import Submission
@@ -55,7 +55,7 @@ def write(file: Path, archive: Path) -> None:
     contents[f"{folder}/{COURSE.name}"] = file
     for path in _hidden(course, file):
         contents[f"{folder}/{path.relative_to(file.parent.resolve())}"] = path
-    for concern in course.concerns:
+    for concern in (*course.concerns, *lateness.offset_concerns(course)):
         if concern.withholds:
             raise Refusal(concern.problem, concern.remedy)
         terminal.warn(str(concern))

@@ -66,7 +66,7 @@ def write(
         )
     if not course.release:
         terminal.line(grading.release_advice(shown(file)))
-    for concern in course.concerns:
+    for concern in (*course.concerns, *lateness.offset_concerns(course)):
         terminal.warn(str(concern))
     install.ensure("handout" if any(item.is_of_chapter for item in course.items) else "text")
     directory.parent.mkdir(parents=True, exist_ok=True)

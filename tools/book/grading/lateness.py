@@ -5,7 +5,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
-from datetime import datetime
+from datetime import datetime, timedelta, tzinfo
 from functools import partial
 
 from book.exercises.grades import Grade, plain
@@ -13,9 +13,13 @@ from book.grading import people
 from book.grading.course import Course, Sheet
 from book.grading.people import Person
 from book.grading.review import Concern
-from book.grading.times import NO_ZONE, Row, Times
+from book.grading.times import NO_ZONE, REOPENED, Row, Times, in_zone
 
 SET_ZONE = 'set your zone in the course file, such as zone = "Europe/Berlin"'
+REMEDIES = {
+    NO_ZONE: SET_ZONE,
+    REOPENED: "in that file, write the time of the graded work, and empty the status",
+}
 
 
 def for_class(course: Course, students: dict[str, Person]) -> Course:
@@ -49,6 +53,7 @@ def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Co
     )
     for name in names:
         yield from _budget_concerns(course, times, name, uses_moodle or times.from_moodle)
+        yield from _outdated_concerns(times, name, deadlines)
         if any(row.readings for row in times.rows_of(name)):
             factor = partial(course.late_factor, budget=course.budget(name))
             yield from _row_concerns(times, name, deadlines, factor)
@@ -65,6 +70,40 @@ def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Co
             )
             remedy = "save this worksheet, and name it as `extensions` in the course file"
             yield Concern(name, problem, remedy, withholds=False)
+
+
+def offset_concerns(course: Course) -> list[Concern]:
+    """Returns a warning for each deadline whose offset contradicts the course's zone."""
+    deadlines = {item.due for item in course.items if item.due and in_zone(item.due, course.zone)}
+    return [_offset_concern("", due, course.zone, False) for due in sorted(deadlines)]
+
+
+def _offset_concern(name: str, due: datetime, zone: tzinfo | None, withholds: bool) -> Concern:
+    local = due.astimezone(zone).replace(tzinfo=None).isoformat()
+    problem = f"`due` is {due.isoformat()}, which is {local} in {zone}"
+    return Concern(name, problem, f"write `due` as the time in {zone}, without an offset", withholds)
+
+
+def _outdated_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:
+    """Yields a concern if the course's tables give other late days than the current worksheet."""
+    if not times.current:
+        return
+    has_all = times.current.has_all_extensions
+    own = tuple(each for each in times.extensions if not (has_all and each.from_moodle))
+    current = replace(times, rows=times.current.rows, extensions=own + times.current.extensions)
+    # Moodle omits the seconds.
+    readings = [time for row in current.rows_of(name) for time in row.readings]
+    readings += [time + timedelta(seconds=59) for time in readings]
+    for due in deadlines if readings else ():
+        days, deadline = times.days_late(name, due), current.deadline(name, due)
+        if all(current.days(time, deadline) != days for time in readings):
+            problem = (
+                f"has {days} as the number of late days by {times.table}, but "
+                f"{current.days_late(name, due)} by {times.current.table}"
+            )
+            remedy = "download the worksheet again, and update `times` and any `extensions` from it"
+            # A teacher's own table may differ from Moodle on purpose.
+            yield Concern(name, problem, remedy, withholds=times.from_moodle)
 
 
 def can_matter(course: Course, name: str, grades: list[Grade]) -> bool:
@@ -113,6 +152,12 @@ def _row_concerns(
 ) -> Iterator[Concern]:
     """`effect` converts late days to the value on which the mark depends."""
     rows, shared = [row for row in times.rows_of(name) if row.readings], False
+    for due in deadlines:
+        both = [times.deadline(name, each) for each in (due, in_zone(due, times.zone) or due)]
+        pairs = [[times.days(at, each) for each in both] for row in rows for at in row.readings]
+        if any(one != other for one, other in pairs):
+            matters = any(effect(one) != effect(other) for one, other in pairs)
+            yield _offset_concern(name, due, times.zone, matters)
     deadlines = [times.deadline(name, due) for due in deadlines]
     days = {times.days(time, due) for row in rows for time in row.readings for due in deadlines}
     if any(days):
@@ -131,7 +176,7 @@ def _row_concerns(
             len({times.days(submitted, due) for submitted in row.readings}) > 1 for due in deadlines
         ):
             problem = f"the time in {times.table} {row.ambiguity}, which affects the late days"
-            remedy = SET_ZONE if row.ambiguity == NO_ZONE else "write the time with its UTC offset"
+            remedy = REMEDIES.get(row.ambiguity, "write the time with its UTC offset")
             effects = ({effect(times.days(at, due)) for at in row.readings} for due in deadlines)
             yield Concern(name, problem, remedy, any(len(each) > 1 for each in effects))
     if len({row.person.participant for row in rows} - {""}) > 1:
@@ -157,7 +202,8 @@ def _extension_concerns(times: Times, name: str) -> Iterator[Concern]:
     for extension in times.extensions_of(name):
         if not extension.until:
             problem = f"is late, but has an extension without an exact time: `{extension.text}`"
-            yield Concern(name, problem, f"write a date with a time of day, and {SET_ZONE}")
+            remedy = f"write a date with a time of day; also add a UTC offset, or {SET_ZONE}"
+            yield Concern(name, problem, remedy)
         elif not times.is_certain(extension):
             problem = (
                 f"is late, and the extension of {extension.row.label} matches several students"
@@ -178,7 +224,8 @@ def _earlier_concerns(sheet: Sheet, name: str) -> Iterator[Concern]:
 
 
 def _is_late(times: Times, row: Row, deadlines: Sequence[datetime]) -> bool:
-    return any(times.days(submitted, due) for submitted in row.readings for due in deadlines)
+    dues = [*deadlines, *filter(None, (in_zone(due, times.zone) for due in deadlines))]
+    return any(times.days(submitted, due) for submitted in row.readings for due in dues)
 
 
 def rules(course: Course) -> str:

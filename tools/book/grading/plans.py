@@ -21,7 +21,7 @@ from weave.errors import did_you_mean
 RULES = """partial = true
 variants = 2
 # seed = 2027
-# due = 2027-01-31T23:59:00+01:00
+# due = 2027-01-31T23:59:00
 # times = "times.csv"
 # zone = "Europe/Berlin"
 # late_loss = 20

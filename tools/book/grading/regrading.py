@@ -80,8 +80,13 @@ def decide(row: Row, result: Feedback, out_of: float | None, overwrite: bool) ->
         return Decision([row.concern(problem, "to add the feedback, empty the mark")])
 
     concerns: list[Concern] = []
+    if NUMBER.fullmatch(row.mark) and result.mark < number(row.mark):
+        days = comments.late_days(result.text)
+        late = f"; the work is {days} day{'s' * (days > 1)} late" if days else ""
+        problem = f"the worksheet's mark {row.mark} falls to {result.mark}{late}"
+        concerns.append(row.concern(problem, DECLINE))
     # A mark that matches only after rounding or rescaling may have been entered by the teacher.
-    if row.mark and not agrees and (overwrite or old.is_format_1 or not row.has(earlier[0])):
+    elif row.mark and not agrees and (overwrite or old.is_format_1 or not row.has(earlier[0])):
         problem = f"the worksheet's mark {row.mark} is replaced by {result.mark}"
         concerns.append(row.concern(problem, DECLINE))
     if edited or old.is_format_1:

@@ -8,6 +8,7 @@ import unicodedata
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 
 from book.common.paths import shown
@@ -64,6 +65,12 @@ class Submission:
         finally:
             if root != self.path:
                 shutil.rmtree(root, ignore_errors=True)
+
+    def arrived_at(self) -> datetime:
+        """Returns a time by which the files had been downloaded. Unlike the modification time, the
+        change time cannot be set back by unpacking or copying."""
+        paths = [path for upload in self.uploads for path in (upload, *upload.rglob("*"))]
+        return datetime.fromtimestamp(max(path.lstat().st_ctime for path in paths), UTC)
 
     def digest(self) -> str:
         """Returns a digest of the names and contents of all uploaded files."""

@@ -20,6 +20,7 @@ ALIASES = ("full name", "email address")  # worksheet columns that also identify
 REMEDY = "it needs the columns submission and time, with times such as 2026-11-02T21:30:00+01:00"
 HOUR, DAY = timedelta(hours=1), timedelta(days=1)
 NO_ZONE = "names no time zone"
+REOPENED = "is the time at which the attempt was reopened"
 # A student's own deadline is in one of these columns, or in the status of Moodle's worksheet.
 DUE_COLUMNS = ("due", "due date", "extension", "extension due date")
 GRANTED = re.compile(r"(?i)extension(?: granted until)?:?\s*(.*?)(?: - |$)", re.MULTILINE)
@@ -46,6 +47,7 @@ class Extension:
     row: Row
     text: str
     until: datetime | None
+    from_moodle: bool = False
 
 
 @dataclass(frozen=True)
@@ -65,6 +67,7 @@ class Times:
     unsaved: tuple[Extension, ...] = ()
     from_moodle: bool = False  # the table is a worksheet
     has_all_extensions: bool = False
+    current: Times | None = None  # the worksheet of --moodle
 
     def as_earlier(self) -> Times:
         return replace(self, earlier=True)
@@ -170,7 +173,11 @@ def load(
                 f"{shown(table)}: {label} has the invalid submission time `{text}`, which {error}",
                 "write it as 2026-11-02 21:30, or spell out the month",
             ) from None
-        rows.append(Row(label, person, *_readings(moment, zone, deadlines)))
+        readings, ambiguity = _readings(moment, zone, deadlines)
+        if cells.get("status", "").lower().startswith("reopened"):
+            # The work may have arrived at any earlier time.
+            readings, ambiguity = (*readings, datetime.fromtimestamp(0, UTC)), REOPENED
+        rows.append(Row(label, person, readings, ambiguity))
     granted = extensions(table, zone)
     found = Times(tuple(rows), zone, only_late, table=shown(table), extensions=granted)
     is_worksheet = time_column == TIME_COLUMNS[1]
@@ -198,19 +205,29 @@ def extensions(table: Path, zone: tzinfo | None) -> tuple[Extension, ...]:
     for line in lines:
         cells = dict(zip(map(spreadsheets.heading, head), map(str.strip, line)))
         label = next((cells[name] for name in STUDENT_COLUMNS if name in cells), "")
-        texts = [cells[name] for name in DUE_COLUMNS if cells.get(name, "") not in ("", "-")]
-        for text in (*texts, *GRANTED.findall(cells.get("status", ""))):
-            found.append(Extension(Row(label, _person(label, cells)), text, _exact(text, zone)))
+        texts = [(name, cells[name]) for name in DUE_COLUMNS if cells.get(name, "").strip("-")]
+        texts += [("status", text) for text in GRANTED.findall(cells.get("status", ""))]
+        for column, text in texts:
+            from_moodle = "identifier" in cells and column in ("status", "due date")
+            row = Row(label, _person(label, cells))
+            found.append(Extension(row, text, _exact(text, zone), from_moodle))
     return tuple(found)
 
 
 def _exact(text: str, zone: tzinfo | None) -> datetime | None:
-    """Returns the instant that `text` states, or None if it lacks the time of day or a zone."""
+    """Returns the instant that `text` states, or None if it can mean several."""
     with suppress(ValueError):
         moment = dates.parse(text, zone)
         if not moment.date_only and (moment.time.tzinfo or zone):
-            return moment.time.replace(tzinfo=moment.time.tzinfo or zone)
+            time = moment.time.replace(tzinfo=moment.time.tzinfo or zone)
+            return time if time.utcoffset() == time.replace(fold=1).utcoffset() else None
     return None
+
+
+def in_zone(due: datetime, zone: tzinfo | None) -> datetime | None:
+    """Returns the time of day of `due` in `zone`, if the offset of `due` contradicts the zone."""
+    agrees = not zone or due.astimezone(zone).utcoffset() == due.utcoffset()
+    return None if agrees else due.replace(tzinfo=zone)
 
 
 def _person(label: str, cells: dict[str, str]) -> Person:

@@ -8,6 +8,7 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
+from datetime import UTC, datetime, timedelta, timezone, tzinfo
 from functools import cached_property
 from pathlib import Path
 
@@ -20,6 +21,7 @@ from book.grading.course import Course
 from book.grading.people import Person
 from book.grading.regrading import NUMBER
 from book.grading.review import Concern
+from book.grading.submissions import Submission
 
 ID, GRADE, MAX_GRADE, FEEDBACK = "identifier", "grade", "maximum grade", "feedback comments"
 NAME, STATUS, GROUP, CHANGEABLE = "full name", "status", "group", "grade can be changed"
@@ -40,6 +42,9 @@ DOWNLOAD = "download all submissions again into an empty folder, and grade that 
 # The status of a submission that is newer than its mark, in older and in newer Moodles.
 RESUBMITTED = re.compile(r"(?i)follow.up submission|resubmitted")
 MODIFIED = ("last modified (submission)", "last modified (grade)")
+# The status of an attempt without work: the teacher has reopened it, or the work was removed.
+WITHOUT_WORK = re.compile(r"(?i)reopened|no submission")
+EARLIEST_ZONE = timezone(timedelta(hours=14))
 
 
 @dataclass
@@ -89,6 +94,22 @@ class Worksheet:
             if at not in taken and self._cell(at, STATUS).lower().startswith("submitted"):
                 problem = f"Moodle has a submission of {self._label(at)}, but the folder has none"
                 yield Concern("", problem, "download all submissions again", withholds=False)
+
+    def outdated(self, submission: Submission, zone: tzinfo | None) -> Iterator[Concern]:
+        """Yields a concern if the row has changed since the submission was downloaded."""
+        name = submission.name
+        if len(rows := self._matching_rows(name)) != 1 or not people.identify(name).participant:
+            return  # work that did not come from Moodle need not agree with the row
+        if status := WITHOUT_WORK.match(self._cell(rows[0], STATUS)):
+            problem = f"has the status `{status[0]}`, so the folder's work is no longer submitted"
+            yield Concern(name, problem, DOWNLOAD)
+        with suppress(ValueError):
+            text = self._cell(rows[0], MODIFIED[0])
+            time = dates.parse(text, zone).time
+            time = time.replace(tzinfo=time.tzinfo or zone or EARLIEST_ZONE)
+            # A time in the future shows only that a clock is wrong.
+            if not status and submission.arrived_at() < time <= datetime.now(UTC):
+                yield Concern(name, f"was downloaded before the upload of {text}", DOWNLOAD)
 
     def resubmission(self, name: str, course: Course, grades: list[Grade]) -> Iterator[Concern]:
         """Yields a concern if the folder may hold older work than Moodle does."""

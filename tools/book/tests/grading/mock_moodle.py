@@ -3,7 +3,7 @@
 The export follows `format_text` in Moodle's lib/table/classes/base_export_format.php, and the
 import follows `process_import_grades` in mod/assign/feedback/offline/locallib.php. The mock omits
 the import's rejection of rows that were modified after the export. The status follows
-`col_status` in mod/assign/gradingtable.php.
+`col_status` in mod/assign/gradingtable.php, and the time follows `col_timesubmitted` there.
 """
 
 import csv
@@ -11,10 +11,13 @@ import html
 import io
 import re
 from dataclasses import dataclass, field
+from datetime import datetime, tzinfo
 from decimal import ROUND_HALF_UP, Decimal
 
 COLUMNS = ["Identifier", "Status", "Grade", "Maximum Grade", "Grade can be changed"]
 COLUMNS += ["Feedback comments"]
+CLASS_COLUMNS = ["Full name", "Email address", "Last modified (submission)"]
+SUBMITTED, REOPENED, NOTHING = "Submitted for grading", "Reopened", "No submission"
 
 
 def as_text(stored: str) -> str:
@@ -33,6 +36,18 @@ class Record:
     comment: str = ""  # HTML
     locked: bool = False  # or overridden in the gradebook
     resubmitted: bool = False  # since the grade was last saved
+    name: str = ""
+    status: str = SUBMITTED
+    modified_at: datetime | None = None
+    extension: datetime | None = None
+
+    def submit(self, now: datetime) -> None:
+        self.status, self.modified_at, self.resubmitted = SUBMITTED, now, self.mark is not None
+
+    def reopen(self, now: datetime) -> None:
+        """Adds an attempt. The worksheet shows only the newest attempt, which has no grade."""
+        self.status, self.modified_at, self.resubmitted = REOPENED, now, False
+        self.mark, self.comment = None, ""
 
 
 @dataclass
@@ -43,16 +58,23 @@ class Moodle:
     decimal_point: str = "."
     has_comments: bool = True
     follow_up: str = "Graded - resubmitted"
+    zone: tzinfo | None = None  # the teacher's; if it is set, the worksheet has CLASS_COLUMNS
 
     def download(self) -> str:
-        rows = [COLUMNS]
+        rows = [CLASS_COLUMNS + COLUMNS]
         for identifier, record in self.records.items():
             marks = map(self._formatted, (record.mark, self.maximum))
             changeable = "No" if record.locked else "Yes"
-            status = "Submitted for grading"
+            status = record.status
             if record.mark is not None:
                 status += f" - {self.follow_up if record.resubmitted else 'Graded'}"
-            rows.append([identifier, status, *marks, changeable, as_text(record.comment)])
+            if record.extension:
+                status += f" - Extension granted until: {self._date(record.extension)}"
+            modified = "-" if record.status == NOTHING else self._date(record.modified_at)
+            student = [record.name, f"{record.name.lower()}@example.org", modified]
+            rows.append([*student, identifier, status, *marks, changeable, as_text(record.comment)])
+        if not self.zone:
+            rows = [row[len(CLASS_COLUMNS) :] for row in rows]
         text = io.StringIO()
         csv.writer(text).writerows(row if self.has_comments else row[:-1] for row in rows)
         return text.getvalue()
@@ -69,6 +91,9 @@ class Moodle:
                 record.mark = float(mark)
             record.comment = row.get("Feedback comments", record.comment)
             record.resubmitted &= before == (record.mark, record.comment)
+
+    def _date(self, time: datetime | None) -> str:
+        return f"{time.astimezone(self.zone):%A, %-d %B %Y, %-I:%M %p}" if time else "-"
 
     def _formatted(self, mark: float | None) -> str:
         if mark is None:

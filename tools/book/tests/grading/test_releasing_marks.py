@@ -4,15 +4,18 @@ test_worksheet_regrading.py has more resubmissions, and test_milestones_in_cours
 """
 
 import json
+import os
 import shlex
 import shutil
+import time
 from dataclasses import dataclass
+from datetime import UTC, datetime
 from pathlib import Path
 
 import pytest
 
 from book.common.refusal import Refusal
-from book.grading import batch
+from book.grading import batch, course, lateness
 from book.tests.grading.mock_moodle import as_text
 from book.tests.grading.test_review import (
     ANSWER,
@@ -36,6 +39,7 @@ ROW = "Participant 1,Mia,m@x.org,10"
 GRANTED = f"{ROW},,Submitted - Extension granted until: {EXTENDED}"
 BUDGET = f'{RULES}late_budget = 2\nearlier = ["old.toml"]\n'
 STRICT = RULES.replace("late_loss = 20", "late_loss = 100")
+SUMMER = RULES.replace("23:59:00", "23:59:00+02:00")
 SAVED = 'extensions = "saved.csv"\n'
 
 
@@ -154,6 +158,37 @@ CASES = {
         "empty the mark",
         sheet(f"{ROW},,Submitted - Released,,{LATE},{EARLY}"),
     ),
+    "which is 2026-11-02T22:59:00 in Europe/Berlin": Case(
+        times("Mia,2026-11-02 23:30", rules=SUMMER), "without an offset", times("Mia,2026-11-02 23:30")
+    ),
+    "`due` is 2026-11-02T23:59:00+02:00": Case(
+        earlier() | times("Mia,2026-11-02 23:30", rules=SUMMER, name="old"),
+        "without an offset",
+        earlier("Mia,2026-11-02 23:30"),
+    ),
+    "number of late days by": Case(
+        times() | sheet(f"{ROW},,,,{EARLY}", file="course.csv") | sheet(f"{ROW},,,,{LATE}"),
+        "update `times`",
+        sheet(f"{ROW},,,,{LATE}", file="course.csv"),
+        "6",
+    ),
+    "0 as the number of late days": Case(
+        times() | sheet(f"{GRANTED},,{LATE}", file="course.csv") | sheet(f"{ROW},,,,{LATE}"),
+        "update `times`",
+        sheet(f"{ROW},,,,{LATE}", file="course.csv"),
+        "6",
+    ),
+    "the status `Reopened`": Case(
+        sheet(f"{ROW},,Reopened"), "download all submissions", sheet(f"{ROW},,Submitted")
+    ),
+    "attempt was reopened": Case(
+        earlier() | sheet(f"{ROW},,Reopened,,{LATE}", file="old.csv"),
+        "empty the status",
+        sheet(f"{ROW},,,,{EARLY}", file="old.csv"),
+    ),
+    "an exact time: `2026-10-25": Case(
+        times(f"Mia,{LATE},2026-10-25 02:30"), "time of day", times(f"Mia,{LATE},{EXTENDED}")
+    ),
     "not a hidden test": Case(
         {"course.toml": f'hidden = "h"\n{ITEM}', f"h/a/{EASY.id}/test.cpp": ""},
         "remove it",
@@ -192,6 +227,32 @@ def test_the_named_step_releases_the_mark(folder: Path, problem: str) -> None:
     assert table(folder, "grades.csv")[0]["points"] == case.points
     if (folder / "sheet.csv").exists():
         assert table(folder, "moodle.csv")[0]["Grade"] == case.points
+
+
+def test_files_that_arrived_before_the_upload_are_withheld_until_the_next_download(
+    folder: Path,
+) -> None:
+    time.sleep(0.05)  # the times of files lag behind the clock by some milliseconds
+    (row,) = withheld(folder, sheet(f"{ROW},,Submitted,,{datetime.now(UTC)}"))
+    assert "downloaded before the upload" in row["problem"]
+    time.sleep(0.05)
+    put(folder / WORK, RIGHT)
+    os.utime(folder / WORK, (0, 0))  # as unpacking may do
+    assert not withheld(folder, {})
+
+
+def test_a_teachers_own_time_counts_and_is_listed(folder: Path) -> None:
+    assert not withheld(folder, times(f"Mia,{EARLY}") | sheet(f"{ROW},,Submitted,,{LATE}"))
+    assert "late days by" in table(folder, "review.csv")[0]["problem"]
+    assert table(folder, "moodle.csv")[0]["Grade"] == "10"
+
+
+@pytest.mark.parametrize("rules, count", [(SUMMER, 1), (SUMMER.replace("+02", "+01"), 0)])
+def test_handouts_and_autograders_get_a_warning_about_an_offset(
+    folder: Path, rules: str, count: int
+) -> None:
+    put(folder / "course.toml", rules + ITEM)
+    assert len(lateness.offset_concerns(course.load(folder / "course.toml", {}))) == count
 
 
 def test_a_mark_by_hand_reaches_the_table_the_feedback_and_moodle(folder: Path) -> None:

@@ -104,7 +104,8 @@ def test_each_grading_refreshes_mark_and_feedback(graded: Assignment, point: str
     graded.moodle.decimal_point, first = point, replace(graded.ben)
     assert not graded.grade(late=0)
     graded.assert_full_marks()
-    assert not graded.grade(late=2) and graded.ben == first
+    fall = f"the worksheet's mark 100{point}00 falls to 60; the work is 2 days late"
+    assert graded.grade(late=2) == fall and graded.ben == first
 
 
 def test_stored_feedback_of_format_2_is_recognized(new: Assignment) -> None:
@@ -327,7 +328,8 @@ def test_saving_in_a_spreadsheet_is_not_an_edit(graded: Assignment, encoding: st
 def test_a_students_output_cannot_leave_the_feedback(new: Assignment, output: str) -> None:
     new.enter(1)
     clean = replace(new.ben)
-    assert not new.enter(0.6, output) and new.ben.comment.count("<") == 2
+    assert new.enter(0.6, output) == ["the worksheet's mark 100.00 falls to 60"]
+    assert new.ben.comment.count("<") == 2
     assert not new.enter(1) and new.ben == clean
 
 
