@@ -100,3 +100,44 @@ TEST(Covers, AnyEmptyOrReversedIntervalLikeItsFirstKey) {
 }
 
 }  // namespace
+
+// Tests added in release 1.6.0.
+#include <string>
+#include <vector>
+
+namespace {
+
+// Cuts the keys from "1000" on into `count` adjacent intervals, and deals them to the
+// roles in turn. No role gets the interval with the number `missing`.
+bool isChainCovered(int count, int roles, bool isReversed, int missing = -1) {
+  const auto key = [](int number) { return std::to_string(1000 + number); };
+  std::vector<auth::RangeSet> sets;
+  for (int role = 0; role < roles; ++role) {
+    std::vector<Interval> intervals;
+    for (int i = isReversed ? roles - 1 - role : role; i < count; i += roles) {
+      if (i != missing) intervals.push_back({key(i), key(i + 1)});
+    }
+    sets.emplace_back(intervals);
+  }
+  std::vector<const auth::RangeSet*> pointers;
+  for (const auth::RangeSet& set : sets) pointers.push_back(&set);
+  return auth::covers(pointers, {key(0), key(count)});
+}
+
+// INV-AUTH-2
+TEST(Covers, ARangeThatReturnsToEachRoleManyTimes) {
+  for (const int count : {5, 12, 2000}) {
+    for (const int roles : {2, 3, 5}) {
+      for (const bool isReversed : {false, true}) {
+        ASSERT_TRUE(isChainCovered(count, roles, isReversed))
+            << roles << " roles take turns to permit " << count
+            << " adjacent intervals, so together they permit the whole range";
+        ASSERT_FALSE(isChainCovered(count, roles, isReversed, count - 1))
+            << roles << " roles take turns to permit " << count - 1
+            << " adjacent intervals, but no role permits the rest of the range";
+      }
+    }
+  }
+}
+
+}  // namespace

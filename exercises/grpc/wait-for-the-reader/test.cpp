@@ -189,3 +189,30 @@ TEST(HandOut, ChecksTheAccountBeforeEveryCall) {
 
 }  // namespace
 }  // namespace grpc::test
+
+// Tests added in release 1.6.0.
+namespace grpc::test {
+namespace {
+
+// A cancelled call stays in its queue, and startFirst discards it.
+TEST(HandOut, ACancelledCallTakesNoSlot) {
+  for (const bool arePostponed : {false, true}) {
+    ScriptedSession client(totalsOf({.maxShortCallsPerConnection = 1}));
+    if (arePostponed) postponeCalls(client, 21);
+    const CallPtr inProgress = client.start();
+    ASSERT_TRUE(inProgress) << "one short call may be in progress";
+    for (int i = 0; i < 21 && !arePostponed; ++i) {
+      ASSERT_FALSE(client.start()) << "only one short call may be in progress";
+    }
+    const std::uint32_t first = arePostponed ? 1 : 3;
+    for (std::uint32_t i = 0; i < 20; ++i) client.cancel(first + 2 * i);
+    client.account->reserved = 0;
+    inProgress->answer("done");
+    EXPECT_TRUE(client.next())
+        << "the client cancelled 20 of 21 " << (arePostponed ? "postponed" : "short")
+        << " calls that waited, so the last one must start as soon as a slot is free";
+  }
+}
+
+}  // namespace
+}  // namespace grpc::test
