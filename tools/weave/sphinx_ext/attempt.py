@@ -40,7 +40,14 @@ class AttemptDirective(StoryDirective):
         base.note_files(self.env, attempt.symbol.file)
         scope = brief([attempt.symbol.qualified])[0]
         if task := attempt.withheld_by(self.config.weave_withheld or [], base.history()):
-            return [self.yours(task, scope)]
+            placeholder = self.yours(task, scope)
+            note = _(
+                "Attempt {number} at this function is withheld. The text, the output and the "
+                "questions around this box discuss that code.",
+                number=attempt.number,
+            )
+            placeholder += [nodes.Text(" · "), nodes.emphasis("", note)]
+            return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
         badge = _("Attempt {number}: not the final code", number=attempt.number)
         html = (

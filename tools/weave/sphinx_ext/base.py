@@ -176,7 +176,7 @@ class WeaveDirective(SphinxDirective):
     def page_uri(self, docname: str) -> str:
         return _building["builder"].get_relative_uri(self.env.docname, docname)
 
-    def yours(self, task: Task, code: str = "") -> nodes.Node:
+    def yours(self, task: Task, code: str = "") -> nodes.paragraph:
         """What stands in the place of code that students are to write."""
         page = self.page_uri(task.page)
         link = nodes.reference("", task.title, refuri=f"{page}#{task.anchor}", internal=True)

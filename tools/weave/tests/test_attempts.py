@@ -68,6 +68,7 @@ def test_the_page_highlights_changed_lines_marked_lines_and_the_harm(tree):
 def test_a_handout_withholds_the_attempts_at_a_withheld_function(tree):
     html = page(tree, WITHHELD)
     assert "x-attempt" not in html and "count 0" in html
+    assert "Attempt 2 at this function is withheld" in html
     assert "--attempt" not in html and "--tree" not in html and "b-repair" not in html
 
 

@@ -7,17 +7,23 @@ from collections.abc import Iterable, Iterator
 
 from book.exercises.model import Exercise
 from bookext.deck_code import code_of
+from weave.pages.attempts import Attempt
 from weave.trees.history import History
 
 FILE = re.compile(r'class="x-file">(?:<a [^>]*>)?([^<]+)')
+ATTEMPT = re.compile(r'<figure class="excerpt x-attempt[^>]* id="attempt-([\w-]+)"')
 
 
-def answered(html: str, exercises: Iterable[Exercise], history: History) -> Iterator[Exercise]:
+def answered(
+    html: str, exercises: Iterable[Exercise], history: History, attempt: Attempt | None = None
+) -> Iterator[Exercise]:
     """Yields each Fill whose function the excerpt shows, and each Hunt whose repair it shows.
+    If the excerpt is `attempt`, it counts for its function, however wrong it is.
 
     Lines are compared as text, because the slide may show another stage than the exercise has.
     """
     files = {f"code/{name}" for name in FILE.findall(html)}
+    files |= {attempt.symbol.file} if attempt else set()
     text = code_of(html.replace("<pre", "\n<pre").replace("</code>", " "))
     shown = {line.strip() for line in text.splitlines()}
     for exercise in exercises:
@@ -25,7 +31,10 @@ def answered(html: str, exercises: Iterable[Exercise], history: History) -> Iter
         holes = [hole.symbol for hole in exercise.holes if exercise.kind == "fill"]
         named = [name for name in holes if re.search(rf"\b{name.rpartition('::')[2]}\b", text)]
         bodies = (_body(name, exercise.stage, files, history) for name in named)
-        if any(fix in text for fix in fixes) or any(body & shown for body in bodies):
+        is_attempted = attempt and any(
+            attempt.symbol in history.index(attempt.stage).matches(name) for name in holes
+        )
+        if is_attempted or any(fix in text for fix in fixes) or any(b & shown for b in bodies):
             yield exercise
 
 

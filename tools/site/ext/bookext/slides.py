@@ -28,6 +28,7 @@ from bookext import (
     theme,
 )
 from bookext.nodes import make, raw
+from weave.pages import attempts
 from weave.pages.words import _
 from weave.sphinx_ext import base
 
@@ -129,10 +130,14 @@ class Writer:
             head = f'<p class="s-number"><a href="">{back}</a></p><h1>{title}</h1>'
         if slide.kind == "check":
             head = f'<p class="s-number">{_("Self-check")}</p>{head}'
-        if slide.kind in ("code", "break"):
-            exercises = _exercises(Path(self.app.srcdir))
-            for exercise in deck_answers.answered(shown, exercises, base.history()):
+        if '<figure class="excerpt' in shown:
+            exercises, history = _exercises(Path(self.app.srcdir)), base.history()
+            found = deck_answers.ATTEMPT.search(shown)
+            attempt = attempts.named(history, self.chapter.slug, found[1]) if found else None
+            for exercise in deck_answers.answered(shown, exercises, history, attempt):
                 text = _("Shows the answer to the exercise {name}", name=exercise.id)
+                if attempt:
+                    text = _("Shows part of the answer to the exercise {name}", name=exercise.id)
                 if exercise.kind == "fill":
                     mark = f'<span class="s-answer">{text}</span>'
                     shown = shown.replace("</figcaption>", f"{mark}</figcaption>")
@@ -170,8 +175,8 @@ def page(title, body, metatags, language="en", own_sheets=()):
         '<meta name="viewport" content="width=device-width, initial-scale=1">'
         f"<title>{escape(title)}</title>{metatags}{descriptions.NOINDEX}"
         f'<link rel="icon" href="../_static/favicon.svg">{sheets}</head><body>'
-        f'<div class="reveal"><div class="slides">{body}</div></div>'
         f'<p class="s-print-hint" hidden>{hint} <code></code></p>'
+        f'<div class="reveal"><div class="slides">{body}</div></div>'
         f"{scripts}</body></html>\n"
     )
 

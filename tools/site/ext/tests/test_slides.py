@@ -331,6 +331,23 @@ def test_code_answers_an_exercise_only_if_it_shows_the_exercise_s_lines(file, li
     assert [one.kind for one in deck_answers.answered(html, [fill, hunt], history)] == expected
 
 
+@pytest.mark.parametrize("kind", ["code", "ask", "idea"])
+@pytest.mark.parametrize("hole, is_labelled", [("raft::middle", True), ("raft::other", False)])
+def test_every_slide_with_an_attempt_at_a_fill_names_the_exercise(
+    monkeypatch, kind, hole, is_labelled
+):
+    history, attempt = Mock(), Mock()
+    history.index().matches = lambda name: [attempt.symbol] * (name == "raft::middle")
+    fill = Mock(kind="fill", id="a/b", holes=[Mock(symbol=hole)], bugs=[])
+    monkeypatch.setattr(slides, "_exercises", lambda root: [fill])
+    monkeypatch.setattr(slides.base, "history", lambda: history)
+    monkeypatch.setattr(slides.attempts, "named", lambda *_: attempt)
+    monkeypatch.setattr(slides.Writer, "html", lambda _, found: text_of(found))
+    figure = '<figure class="excerpt x-attempt" id="attempt-a"><figcaption></figcaption></figure>'
+    html = slides.Writer(Mock(srcdir=""), Mock(), None).slide(deck.Slide(kind, [], [raw(figure)]))
+    assert ("part of the answer to the exercise a/b" in html) == is_labelled
+
+
 def test_links_lead_from_the_deck_to_the_pages():
     moved = slides.relocated('<a href="#a"><a href="../glossary.html#b">', "docs/evening/store")
     assert moved == '<a href="../docs/evening/store.html#a"><a href="../docs/glossary.html#b">'
