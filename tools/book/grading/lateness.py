@@ -81,7 +81,9 @@ def offset_concerns(course: Course) -> list[Concern]:
 def _offset_concern(name: str, due: datetime, zone: tzinfo | None, withholds: bool) -> Concern:
     local = due.astimezone(zone).replace(tzinfo=None).isoformat()
     problem = f"`due` is {due.isoformat()}, which is {local} in {zone}"
-    return Concern(name, problem, f"write `due` as the time in {zone}, without an offset", withholds)
+    return Concern(
+        name, problem, f"write `due` as the time in {zone}, without an offset", withholds
+    )
 
 
 def _outdated_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -> Iterator[Concern]:

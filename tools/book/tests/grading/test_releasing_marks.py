@@ -159,7 +159,9 @@ CASES = {
         sheet(f"{ROW},,Submitted - Released,,{LATE},{EARLY}"),
     ),
     "which is 2026-11-02T22:59:00 in Europe/Berlin": Case(
-        times("Mia,2026-11-02 23:30", rules=SUMMER), "without an offset", times("Mia,2026-11-02 23:30")
+        times("Mia,2026-11-02 23:30", rules=SUMMER),
+        "without an offset",
+        times("Mia,2026-11-02 23:30"),
     ),
     "`due` is 2026-11-02T23:59:00+02:00": Case(
         earlier() | times("Mia,2026-11-02 23:30", rules=SUMMER, name="old"),
