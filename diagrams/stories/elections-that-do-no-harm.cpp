@@ -178,7 +178,9 @@ TEST_F(Example, Crash) {
   running = {2, 3};
   isolate(1);
   runUntil(19);
-  EXPECT_EQ(leader(), 3) << "The first node to time out must replace a dead leader.";
+  EXPECT_EQ(standing(3), "leader in term 2")
+      << "The first node to time out must replace a dead leader.";
+  EXPECT_EQ(standing(2), "follower in term 2") << "Node 2 must follow the new leader.";
   saysRoles = saysRequests = false;
   runUntil(100);
   if (leader() == raft::kNone)
@@ -193,6 +195,7 @@ TEST_F(Example, Rejoin) {
   sayNow("the partition heals");
   runUntil(50);
   EXPECT_EQ(standing(1), "leader in term 1") << "A healthy leader must stay leader.";
+  EXPECT_EQ(standing(3), "follower in term 1") << "Node 3 must rejoin in its old term.";
 }
 
 // The ticks are those of the picture prevote_quorum_flags.
@@ -214,6 +217,7 @@ TEST_F(Example, OneWay) {
   const bool isCommitted = log.committed() == log.lastIndex();
   sayNow("node ", id, " leads; a write is ", isCommitted ? "committed" : "not committed");
   EXPECT_TRUE(isCommitted) << "A leader without a quorum must make way for another.";
+  EXPECT_NE(roleOf((*this)[1]), "leader") << "Node 1 must have stepped down.";
 }
 
 TEST_F(Example, Options) {
@@ -250,6 +254,83 @@ TEST_F(Example, Whole) {
   runUntil(400);
   sayNow(leadership());
   EXPECT_EQ(standing(1), "follower in term 2") << "One election must be enough.";
+  EXPECT_NE(leader(), raft::kNone) << "Node 2 or node 3 must lead in the end.";
+}
+
+struct Repair : Example {
+  // Node 2 gets a message of node 3, `ticks` after the last message of its leader.
+  void receive(raftpb::MessageType type, int ticks) {
+    (*this)[2].setRandomizedElectionTimeout(19);
+    tick(2, ticks);
+    deliver({.type = type, .to = 2, .from = 3, .term = 2, .logTerm = 1, .index = 11});
+  }
+  bool grants() { return !network.empty() && !network.back().reject; }
+};
+
+TEST_F(Repair, GrantsAPreVoteWithoutChangingItsTerm) {
+  receive(MsgPreVote, 10);
+  EXPECT_EQ(standing(2), "follower in term 1") << "A pre-vote request changes no term.";
+  EXPECT_TRUE(grants()) << "After 10 ticks without a leader, node 2 must grant it.";
+}
+
+TEST_F(Repair, AdoptsTheTermOfARejection) {
+  local(3, MsgHup);
+  deliver({.type = MsgPreVoteResp, .to = 3, .from = 2, .term = 5, .reject = true});
+  EXPECT_EQ(standing(3), "follower in term 5")
+      << "A rejection carries the voter's real term, which the pre-candidate must adopt.";
+  EXPECT_EQ((*this)[3].lead(), raft::kNone) << "A rejection does not say who leads.";
+}
+
+TEST_F(Repair, AdoptsTheTermOfOtherMessages) {
+  for (const auto type : {MsgApp, MsgHeartbeat}) {
+    elect(false);
+    receive(type, 1);
+    EXPECT_EQ(standing(2), "follower in term 2")
+        << "A node must adopt a new leader's term, even while its old leader is alive.";
+    EXPECT_EQ((*this)[2].lead(), 3) << "The sender of an append or a heartbeat leads.";
+  }
+  deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 2});
+  EXPECT_EQ(standing(1), "follower in term 2")
+      << "A response with a higher term must still make the leader step down.";
+  elect(false);
+  receive(MsgVote, 10);
+  EXPECT_EQ(standing(2), "follower in term 2")
+      << "After 10 ticks without a leader, a real vote request must raise the term.";
+  EXPECT_TRUE(grants()) << "Node 2 must then grant its vote.";
+  EXPECT_EQ((*this)[2].lead(), raft::kNone) << "A candidate is not the leader yet.";
+}
+
+TEST_F(Repair, IgnoresCandidatesDuringTheLease) {
+  for (const auto type : {MsgPreVote, MsgVote}) {
+    elect(false);
+    receive(type, 9);
+    EXPECT_TRUE(network.empty())
+        << "9 ticks after its leader's message, node 2 must ignore a " << name(type) << ".";
+    EXPECT_EQ(standing(2), "follower in term 1") << "An ignored request changes no term.";
+  }
+}
+
+TEST_F(Repair, HasNoLeaseWithoutALeaderOrCheckQuorum) {
+  nodes.at(2).restart(configOf(2));
+  receive(MsgPreVote, 1);
+  EXPECT_TRUE(grants()) << "A node that knows no leader has no leader to protect.";
+  elect(false);
+  (*this)[2].config_.checkQuorum = false;
+  receive(MsgPreVote, 1);
+  EXPECT_TRUE(grants()) << "With CheckQuorum off, there is no lease.";
+}
+
+TEST_F(Repair, KeepsLeadingUntilACheckFindsNoQuorum) {
+  pass(33, {3});
+  ASSERT_EQ(standing(1), "leader in term 1")
+      << "Node 2 responds to every heartbeat, and with the leader itself it is a quorum.";
+  tick(1, 16);
+  ASSERT_EQ(standing(1), "leader in term 1")
+      << "Node 2 responded at tick 33, so the check at tick 40 must count it.";
+  tick(1);
+  EXPECT_EQ(standing(1), "follower in term 1")
+      << "No follower has responded since the last check, so the leader must step down.";
+  EXPECT_EQ((*this)[1].lead(), raft::kNone) << "Node 1 then knows of no leader.";
 }
 
 }  // namespace
