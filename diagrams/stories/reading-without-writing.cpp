@@ -352,11 +352,15 @@ TEST_F(Example, NewLeader) {
   say("node 1 crashes; node 2 wins term ", (*this)[2].term());
   unreachable = {1};
   get(2, "a");
-  EXPECT_EQ(replies["a"], "blue") << "A read must include the old leader's writes.";
+  ASSERT_FALSE(states[2].empty()) << "The new leader must answer the read in the end.";
+  EXPECT_GE(states[2][0].index, 12) << "A read must include the old leader's writes.";
+  EXPECT_EQ(states[2].size(), 1) << "A read must get only one read index.";
+  EXPECT_EQ(replies["a"], "blue") << "The client must read the completed write.";
 }
 
 TEST_F(Example, LateResponse) {
   const Message late = getWithDelayedResponse("a");
+  EXPECT_EQ(replies["a"], "red") << "Node 2's response must confirm read a.";
   replaceLeaderAndWriteBlue();
   get(1, "b");
   if (!queue().waiting.empty()) numbers.draw("queue", leader());
@@ -394,6 +398,38 @@ TEST_F(Example, Whole) {
   getOnAllNodes(300);
   EXPECT_EQ(replies["c"], "blue") << "The retry must return the completed write.";
   EXPECT_EQ(diskWrites, 0) << "A read must write nothing.";
+}
+
+using Repair = Example;
+
+TEST_F(Repair, ReturnsTheCommitIndexOnceAQuorumResponds) {
+  propose(1, "blue");
+  write(1);
+  deliver(1, 2);
+  step(take(2, 1));  // commits entry 12, which is not applied yet
+  propose(1, "green");
+  read(1, "a");
+  EXPECT_EQ(answers(1), "") << "The leader must not answer before a follower responds.";
+  ASSERT_GT(std::ranges::count(network, MsgHeartbeat, &Message::type), 0)
+      << "The leader must send heartbeats at once, and not wait for its timer.";
+  settle({3});
+  ASSERT_FALSE(states[1].empty())
+      << "The leader and node 2 are a quorum, so both must count for the queued read.";
+  EXPECT_EQ(answers(1), "a@12")
+      << "The read must get the commit index at its arrival, 12, exactly once.";
+}
+
+TEST_F(Repair, ConfirmsTheReadsUpToTheEchoedNumber) {
+  for (const char* context : {"a", "b", "c"}) read(1, context);
+  take(1, 2);
+  const Message second = roundTrip(1, 2);
+  ASSERT_EQ(answers(1), "a@11 b@11")
+      << "A response that echoes 2 must confirm reads 1 and 2, but not read 3.";
+  read(1, "d");
+  deliver(second);
+  ASSERT_EQ(answers(1), "") << "A duplicate of that response must confirm nothing more.";
+  roundTrip(1, 2);
+  EXPECT_EQ(answers(1), "c@11") << "The next response echoes 3, and must confirm read 3.";
 }
 
 }  // namespace
