@@ -219,6 +219,8 @@ struct Example : Transfer {
   void expectHandover() {
     EXPECT_EQ(awaitLeader(), 0) << "A transfer must wait for no timer.";
     EXPECT_EQ(writableLeader(), 3) << "The transferee must win its election.";
+    EXPECT_EQ(standing(1), "follower in term 2") << "One election must be enough.";
+    EXPECT_EQ(last(3), 14) << "Node 3 must have entries 12 and 13, and its no-op entry.";
   }
 };
 
@@ -286,6 +288,44 @@ TEST_F(Example, Whole) {
   const Index committed = (*this)[3].raftLog().committed();
   say("node 3 commits entry ", committed);
   EXPECT_EQ(committed, 15) << "The cluster must commit writes without node 1.";
+}
+
+struct Repair : Example {
+  void SetUp() override {
+    fallBehind();
+    local(1, MsgBeat);  // node 3 catches up
+    settle();
+  }
+  auto sent(raftpb::MessageType type) {
+    return std::ranges::count(network, type, &Message::type);
+  }
+  void request() {
+    deliver(kRequest);
+    EXPECT_EQ((*this)[1].leadTransferee(), 3) << "The leader must record the transferee.";
+    EXPECT_EQ(elapsedOf((*this)[1]), 0) << "The transfer must get its full ten ticks.";
+  }
+};
+
+TEST_F(Repair, WaitsEvenForOneUncommittedEntry) {
+  acceptsAProposal();
+  network.clear();
+  request();
+  EXPECT_EQ(sent(MsgTimeoutNow), 0)
+      << "Node 3 has not acknowledged the last entry, so it must not campaign yet.";
+  EXPECT_GT(sent(MsgApp), 0) << "The leader must start to send what node 3 lacks.";
+}
+
+TEST_F(Repair, SendsMsgTimeoutNowAtOnceToANodeWithTheWholeLog) {
+  request();
+  EXPECT_EQ(sent(MsgTimeoutNow), 1)
+      << "Node 3 has the whole log, so it must get MsgTimeoutNow at once.";
+}
+
+TEST_F(Repair, StartsARealElectionAtOnce) {
+  deliver({.type = MsgTimeoutNow, .to = 3, .from = 1, .term = 1});
+  EXPECT_EQ(standing(3), "candidate in term 2")
+      << "Node 3 must start a real election at once, without a pre-election.";
+  EXPECT_EQ(sent(MsgVote), 2) << "Node 3 must request the votes of both other nodes.";
 }
 
 }  // namespace
