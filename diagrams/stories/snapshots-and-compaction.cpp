@@ -1,9 +1,11 @@
 // The story of the chapter "Snapshots and log compaction". The expectations are the
 // claims of its text.
+#ifndef __wasm__
 #include <sys/wait.h>
 #include <unistd.h>
 
 #include <csignal>
+#endif
 
 #include "raw_node.hpp"
 
@@ -269,6 +271,7 @@ struct Example : Snapshots {
 
   void SetUp() override { commitWithoutNode3(); }
 
+#ifndef __wasm__
   // Tries a message in a child process, because an attempt may fail a RAFT_CHECK.
   bool aborts(const Message& m) {
     const pid_t child = fork();
@@ -282,6 +285,9 @@ struct Example : Snapshots {
     EXPECT_EQ(waitpid(child, &status, 0), child);
     return status != 0;
   }
+#else
+  bool aborts(const Message&) { return false; }
+#endif
 
   void receive(const Message& m) {
     if (m.to != 3 || !aborts(m)) return void(deliver(m));
@@ -341,6 +347,7 @@ TEST_F(Example, SlowTransfer) {
   for (int beat = 0; beat < 3; ++beat) heartbeat();
   say("snapshots in flight: ", transfers.size());
   EXPECT_EQ(transfers.size(), 1) << "One snapshot at a time is enough.";
+  EXPECT_EQ(progress().match(), 11) << "Node 3 has not acknowledged the snapshot yet.";
 }
 
 TEST_F(Example, Duplicate) {
@@ -349,6 +356,7 @@ TEST_F(Example, Duplicate) {
   arrive(snapshot);
   put("green");
   put("black");
+  ASSERT_EQ(log(3).applied(), 15) << "Node 3 must restore the snapshot, and catch up.";
   EXPECT_FALSE(node(3).storage->compact(14));
   say("node 3 compacts its log up to ", log(3).firstIndex() - 1);
   sayState(3);
@@ -360,6 +368,7 @@ TEST_F(Example, Duplicate) {
   arrive(snapshot);
   if (!hasAborted) sayState(3);
   EXPECT_EQ(log(3).committed(), 15) << "A late snapshot must change nothing.";
+  EXPECT_EQ(stateOf(3), "redbluegreenblack") << "Node 3 must keep its newer state.";
 }
 
 TEST_F(Example, CrashAfterDelivery) {
@@ -379,6 +388,8 @@ TEST_F(Example, CrashAfterDelivery) {
   ASSERT_EQ(transfers.size(), 1) << "Node 3 needs the snapshot again.";
   arrive(transfers.at(0));
   sayState(3);
+  EXPECT_EQ(stateOf(3), "redblue") << "Node 3 must restore the second snapshot.";
+  EXPECT_EQ(progress().match(), 13) << "Node 3's acknowledgement must raise match.";
 }
 
 TEST_F(Example, Whole) {
@@ -393,6 +404,75 @@ TEST_F(Example, Whole) {
   sayState(1);
   sayState(3);
   EXPECT_EQ(stateOf(3), "redbluegreenblack") << "Node 3 must reach the leader's state.";
+}
+
+struct Repair : Example {
+  // Offers a snapshot to a node 3 that has the entries 11/t1 to 20/t1, and commit index 12.
+  bool restores(Index index, raft::Term term) {
+    nodes.erase(3);
+    add({.id = 3}, {1, 2, 3}, std::vector<raft::Term>(20, 1), {.term = 2, .commit = 12});
+    write(3);
+    EXPECT_FALSE(node(3).storage->compact(10));
+    return node(3).raft.restore(std::make_shared<const raftpb::Snapshot>(
+        raftpb::Snapshot{.metadata = {{.voters = {1, 2, 3, 4}}, index, term}}));
+  }
+};
+
+TEST_F(Repair, RecordsTheIndexOfTheSnapshotThatItSends) {
+  node(1).apply = nullptr;  // the snapshot stays at 13, while entry 14 is committed
+  propose(1, "green");
+  write(1);
+  settle({3});
+  EXPECT_TRUE(node(1).raft.maybeSendSnapshot(3, node(1).raft.trk_.progress.at(3)))
+      << "The function must report that it has sent a snapshot.";
+  EXPECT_EQ(toString(progress()), kPaused)
+      << "The leader must pause, and remember the snapshot's own index, 13.";
+}
+
+TEST_F(Repair, IgnoresASnapshotThatItHasPassed) {
+  EXPECT_FALSE(restores(9, 1)) << "A snapshot below the commit index replaces nothing.";
+  EXPECT_EQ(log(3).lastIndex(), 20) << "The follower must keep its log.";
+  EXPECT_EQ(log(3).committed(), 12) << "An old snapshot must not move the commit index.";
+}
+
+TEST_F(Repair, KeepsALogThatHasTheSnapshotsLastEntry) {
+  EXPECT_FALSE(restores(13, 1)) << "The log has 13/t1, so it must not be replaced.";
+  EXPECT_EQ(log(3).lastIndex(), 20) << "The entries after the snapshot must stay.";
+  EXPECT_EQ(log(3).committed(), 13) << "The snapshot shows that entry 13 is committed.";
+}
+
+TEST_F(Repair, ReplacesALogThatIsTooShortOrConflicts) {
+  for (const Index end : {22, 13}) {
+    EXPECT_TRUE(restores(end, 2))
+        << "The log lacks the snapshot's last entry, " << end << "/t2, and must be replaced.";
+    EXPECT_EQ(log(3).lastIndex(), end) << "The log must now end with the snapshot.";
+    EXPECT_TRUE(node(3).raft.tracker().isMember(4))
+        << "The node must adopt the snapshot's member list.";
+  }
+}
+
+TEST_F(Repair, ProbesAndPausesAfterEitherReport) {
+  for (const auto status : {SnapshotFinish, SnapshotFailure}) {
+    branch();
+    node(1).raw.reportSnapshot(3, status);
+    EXPECT_EQ(progress().match(), 11) << "Only node 3's acknowledgement may raise match.";
+    EXPECT_EQ(name(progress().state()), "StateProbe")
+        << "After either report, the leader must probe.";
+    EXPECT_EQ(progress().next(), status == SnapshotFinish ? 14 : 12)
+        << "The probe must start at 14 after a success, and at 12 after a failure.";
+    EXPECT_TRUE(progress().isPaused())
+        << "After either report, the leader must pause until node 3 responds.";
+  }
+}
+
+TEST_F(Repair, IgnoresAReportAfterTheAcknowledgement) {
+  for (const auto status : {SnapshotFinish, SnapshotFailure}) {
+    deliver(branch());
+    deliver(3, 1);
+    node(1).raw.reportSnapshot(3, status);
+    EXPECT_EQ(toString(progress()), "StateReplicate match=13 next=14")
+        << "A report that follows node 3's acknowledgement must change nothing.";
+  }
 }
 
 }  // namespace
