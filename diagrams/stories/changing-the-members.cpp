@@ -204,11 +204,13 @@ struct Example : ChangingTheMembers {
 TEST_F(Example, MistypedVoter) {
   mistype(ConfChangeAddNode);
   EXPECT_EQ(committed(1), 12) << "two of four voters must not commit an entry";
+  EXPECT_EQ(voters(1), "(1 2 3 4)") << "node 4 must remain a voter";
 }
 
 TEST_F(Example, MistypedLearner) {
   mistype(ConfChangeAddLearnerNode);
   EXPECT_EQ(committed(1), 13) << "a learner must not raise the quorum";
+  EXPECT_EQ(toString(config(1)), "voters=(1 2 3)") << "node 4 must be removed";
 }
 
 TEST_F(Example, TwoPromotions) {
@@ -226,6 +228,7 @@ TEST_F(Example, TwoPromotions) {
   copy(3, 2, 14);
   sayEntry(3, 14);
   story.draw("split", sides(3));
+  EXPECT_EQ(voters(1), "(1 2 3 4)") << "only the first promotion may take effect";
 }
 
 TEST_F(Example, SlowCandidate) {
@@ -257,6 +260,8 @@ TEST_F(Example, SlowCandidate) {
     campaign(2, {2, 3});
   }
   EXPECT_FALSE(leads(2)) << "node 2 lacks a committed write, so it must not win";
+  EXPECT_EQ(committed(1), 14) << "three of five voters must commit the write";
+  EXPECT_EQ((*this)[2].term(), 2) << "node 2 must campaign once it has applied entry 12";
 }
 
 TEST_F(Example, Whole) {
@@ -276,6 +281,53 @@ TEST_F(Example, Whole) {
     EXPECT_EQ(content(id, 16), "paid") << "a committed write must survive";
     EXPECT_EQ(voters(id), "(2 3 4 5)") << "every node must apply every change";
   }
+}
+
+struct Repair : Example {
+  void SetUp() override { start({4, 5}); }
+  bool accepts(const std::vector<raftpb::ConfChangeSingle>& operations = {{ConfChangeAddNode, 5}}) {
+    return (*this)[1].objectionTo({.changes = operations}).empty();
+  }
+  bool campaigns(NodeId id) {
+    step({.type = MsgHup, .to = id, .from = id});
+    return (*this)[id].term() > 1;
+  }
+};
+
+TEST_F(Repair, AcceptsAChangeOnceThePreviousOneIsApplied) {
+  ASSERT_TRUE(accepts()) << "No change is pending, so the leader must accept one.";
+  submit(1, {change({{ConfChangeAddNode, 4}})});
+  EXPECT_FALSE(accepts()) << "The change in entry 12 is pending, so the next must wait.";
+  copy(1, 2, 12);
+  EXPECT_FALSE(accepts())
+      << "Entry 12 is committed but not applied, so the next change must still wait.";
+  write(1);
+  EXPECT_TRUE(accepts()) << "Entry 12 is applied, so the next change must be accepted.";
+  submit(1, {{.data = "x"}});
+  for (const NodeId id : {2, 3}) copy(1, id, 13);
+  EXPECT_TRUE(accepts()) << "An unapplied ordinary write must not delay a change.";
+}
+
+TEST_F(Repair, AllowsOneOperationInAChange) {
+  EXPECT_FALSE(accepts({{ConfChangeAddNode, 4}, {ConfChangeAddNode, 5}}))
+      << "A change with two operations must still get an objection.";
+}
+
+TEST_F(Repair, WaitsOnlyForACommittedChange) {
+  submit(1, {{.data = "x"}});
+  for (const NodeId id : {2, 3}) copy(1, id, 12);
+  write(1);
+  step(take(1, 2));  // node 2 learns of the commit, but applies nothing
+  EXPECT_TRUE(campaigns(2)) << "An unapplied ordinary write must not delay a campaign.";
+  submit(1, {change({{ConfChangeAddNode, 4}})});
+  copy(1, 3, 13);
+  EXPECT_TRUE(campaigns(3))
+      << "A change that is not known to be committed must not delay a campaign.";
+}
+
+TEST_F(Repair, NeitherALeaderNorALearnerCampaigns) {
+  EXPECT_FALSE(campaigns(4)) << "A learner must not campaign.";
+  EXPECT_FALSE(campaigns(1)) << "A leader must not campaign.";
 }
 
 }  // namespace
