@@ -137,6 +137,8 @@ TEST_F(ChangingManyAtOnce, Story) {
 }
 
 struct Example : ChangingManyAtOnce {
+  using enum raftpb::ConfChangeTransition;
+
   // Makes node 1 print each change that it applies. If a change would abort the process,
   // the nodes skip it, and the run fails.
   void watchChanges() {
@@ -158,6 +160,14 @@ struct Example : ChangingManyAtOnce {
     say("apply ", entry.index, ": ",
         result ? toString(config(1)) : "would abort: " + result.error().message());
     EXPECT_TRUE(result) << "every committed change must be valid";
+  }
+
+  void proposeExplicitly() {
+  submit(
+      1,
+      {raft::confchange::entryOf(raftpb::ConfChangeV2{
+          .transition = ConfChangeTransitionJointExplicit,
+          .changes = {{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}}})});
   }
 
   void sayLog() {
@@ -215,16 +225,13 @@ TEST_F(Example, BusyLeader) {
   logs.draw("once", {first, second});
   EXPECT_EQ(lastIndex(1), 15) << "the leader must append one leave-joint entry";
   settle();
+  EXPECT_EQ(voters(1), "(1 2 4)") << "that entry must end the joint configuration";
 }
 
 TEST_F(Example, SecondChange) {
   start({4});
   watchChanges();
-  submit(
-      1,
-      {raft::confchange::entryOf(raftpb::ConfChangeV2{
-          .transition = raftpb::ConfChangeTransition::ConfChangeTransitionJointExplicit,
-          .changes = {{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}}})});
+  proposeExplicitly();
   settle();
   say("propose v3 r4; pendingConfIndex ", pending(1), ", applied ",
       (*this)[1].raftLog().applied());
@@ -232,6 +239,7 @@ TEST_F(Example, SecondChange) {
   sayLog();
   settle();
   EXPECT_EQ(content(1, 13), "empty") << "a second change must wait for the first to end";
+  EXPECT_EQ(voters(1), "(1 2 4)&&(1 2 3)") << "the first change must stay in effect";
 }
 
 TEST_F(Example, Whole) {
@@ -245,7 +253,83 @@ TEST_F(Example, Whole) {
   for (const NodeId id : {1, 2}) {
     say("node ", id, ", voters ", voters(id), ": committed up to ", committed(id));
     EXPECT_EQ(committed(id), 15) << "two rooms must be enough to finish the change";
+    EXPECT_EQ(voters(id), "(1 2 4)") << "both nodes must use the new voters";
   }
+}
+
+struct Repair : Example {
+  using Operations = std::vector<raftpb::ConfChangeSingle>;
+  const Operations none, one = {{ConfChangeAddNode, 4}}, two = {one[0], {ConfChangeRemoveNode, 3}};
+
+  void SetUp() override { start({4}); }
+  // Returns the configuration that a change would give node 1.
+  std::string after(raftpb::ConfChangeTransition transition, const Operations& operations) {
+    const auto result = (*this)[1].changed({(*this)[1].tracker(), 11, raft::tracker::Inflights(1, 0)},
+        {.transition = transition, .changes = operations});
+    return result ? toString(result->config) : result.error().message();
+  }
+  bool accepts(const Operations& operations) {
+    return (*this)[1].objectionTo({.changes = operations}).empty();
+  }
+};
+
+TEST_F(Repair, FollowsTheTableOfTransitions) {
+  EXPECT_EQ(after(ConfChangeTransitionAuto, one), "voters=(1 2 3 4)")
+      << "With the auto transition, one operation is a single-server change.";
+  EXPECT_EQ(after(ConfChangeTransitionAuto, two), "voters=(1 2 4)&&(1 2 3) autoleave")
+      << "Several operations must enter a joint configuration that the leader ends.";
+  const std::pair<Operations, std::string> cases[] = {
+      {none, "voters=(1 2 3)&&(1 2 3) learners=(4)"},
+      {one, "voters=(1 2 3 4)&&(1 2 3)"},
+      {two, "voters=(1 2 4)&&(1 2 3)"}};
+  for (const auto& [operations, joint] : cases) {
+    EXPECT_EQ(after(ConfChangeTransitionJointImplicit, operations), joint + " autoleave")
+        << "The implicit transition always enters a joint configuration, with autoLeave.";
+    EXPECT_EQ(after(ConfChangeTransitionJointExplicit, operations), joint)
+        << "The explicit transition always enters a joint configuration, without autoLeave.";
+  }
+  proposeExplicitly();
+  settle();
+  EXPECT_EQ(after(ConfChangeTransitionAuto, none), "voters=(1 2 4)")
+      << "With the auto transition, an empty change must leave the joint configuration.";
+}
+
+TEST_F(Repair, ProposesToLeaveAsSoonAsTheChangeIsApplied) {
+  for (const Index last : {12, 14}) {  // entry 12 is applied alone, or with the writes
+    proposeTheChange();
+    copy(1, 2, last);
+    write(1);
+    ASSERT_EQ(lastIndex(1), 15)
+        << "Having applied up to " << last << ", the leader must append one leave-joint entry.";
+    EXPECT_EQ(content(1, 15), "leave") << "The entry must be a change without operations.";
+    EXPECT_EQ(pending(1), 15) << "pendingConfIndex must cover the leave-joint entry.";
+    EXPECT_TRUE(std::ranges::any_of(network, [](const Message& m) {
+      return !m.entries.empty() && m.entries.back().index == 15;
+    })) << "The leader must send the entry to its followers.";
+  }
+}
+
+TEST_F(Repair, LeavesAnExplicitTransitionToTheApplication) {
+  proposeExplicitly();
+  settle();
+  EXPECT_EQ(lastIndex(1), 12) << "Without autoLeave, the leader must propose nothing.";
+}
+
+TEST_F(Repair, AcceptsOnlyLeavingWhileJoint) {
+  ASSERT_TRUE(accepts(one) && accepts(two))
+      << "Outside a joint configuration, the leader must accept a change.";
+  proposeExplicitly();
+  copy(1, 2, 12);
+  EXPECT_FALSE(accepts(one)) << "A change must wait until the previous one is applied.";
+  write(1);
+  EXPECT_FALSE(accepts(one) || accepts(two))
+      << "In a joint configuration, even a change with one operation must wait.";
+  ASSERT_TRUE(accepts(none))
+      << "The leave-joint entry must be accepted, or the change could never end.";
+  submit(1, {change({})});
+  EXPECT_FALSE(accepts(none)) << "A second leave-joint entry must not follow the first.";
+  settle();
+  EXPECT_TRUE(accepts(two)) << "Once the change has ended, the next must be accepted.";
 }
 
 }  // namespace
