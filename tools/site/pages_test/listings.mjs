@@ -124,8 +124,8 @@ export async function checkListings({ check, axe, browser, root }) {
     await repair("keep-matching");
     assert.match(await it.result(), /✗ the run empty-message\n.*only up to index 2/);
     const [mine, books] = await it.part(".listing-example[open] pre").allInnerTexts();
-    assert.match(mine, /committed 5\n+apply \[3\/t2/);
-    assert.match(books, /committed 2\n+apply \[\]/);
+    assert.match(mine, /committed 5\napply \[3\/t2/);
+    assert.match(books, /committed 2\napply \[\]/);
     for (const colorScheme of ["dark", "light"]) {
       await page.emulateMedia({ colorScheme });
       assert.ifError((await axe(page, "raft-listings, .b-repair")) || null);

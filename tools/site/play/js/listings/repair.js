@@ -39,7 +39,7 @@ function column(title, lines, others) {
   const row = (line) => {
     const at = unmatched.indexOf(line);
     if (at >= 0) unmatched.splice(at, 1);
-    return make(at < 0 ? "mark" : "span", {}, `${line}\n`);
+    return make(at < 0 ? "mark" : "span", {}, line || "\n");
   };
   return make("div", {}, make("b", {}, title), make("pre", {}, ...lines.map(row)));
 }
