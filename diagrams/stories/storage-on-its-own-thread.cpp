@@ -2,12 +2,15 @@
 // of its text.
 #include <deque>
 
+#include "raw_node.hpp"
+
+#ifndef __wasm__
 #include "csp/select.hpp"
 #include "node/locked_storage.hpp"
 #include "node/start.hpp"
 #include "node/storage_threads.hpp"
-#include "raw_node.hpp"
 #include "threads.hpp"
+#endif
 
 namespace story {
 namespace {
@@ -91,6 +94,7 @@ struct AsyncWrites : testing::Test {
 
   AsyncNode& node1() { return cluster.nodes.at(1); }
   const raft::RaftLog& log() { return cluster[1].raftLog(); }
+  raft::Storage& diskOf(NodeId id) { return *cluster.nodes.at(id).storage; }
 
   // Starts a cluster as the scenes do: every node has applied entry 11/t1.
   void start(const std::vector<NodeId>& voters, NodeId leader) {
@@ -101,7 +105,7 @@ struct AsyncWrites : testing::Test {
     }
     cluster.local(leader, MsgHup);
     cluster.settle();
-    EXPECT_EQ(log().applied(), 11);
+    EXPECT_EQ(log().applied(), 11) << "Node 1 must write, report and apply entry 11.";
     node1().finishedWrites = 0;
   }
 
@@ -263,6 +267,7 @@ TEST(SynchronousWrites, HoldBackTheSecondEntry) {
   drawLanes("waiting", lanes);
 }
 
+#ifndef __wasm__
 // Node 1 with its real event loop and storage threads. Each write waits for a permit.
 struct ThreadedNode {
   explicit ThreadedNode(const std::shared_ptr<node::LockedStorage>& disk)
@@ -314,7 +319,6 @@ struct Example : AsyncWrites {
   std::function<bool(const Message&)> isLost = [](const Message&) { return false; };
 
   raft::Status status() { return threaded->loop->status(); }
-  raft::Storage& diskOf(NodeId id) { return *cluster.nodes.at(id).storage; }
 
   // Starts or restarts node 1 with real threads, and makes it a candidate.
   void campaign() {
@@ -370,6 +374,9 @@ struct Example : AsyncWrites {
         status().applied);
   }
 };
+#else
+using Example = AsyncWrites;
+#endif
 
 TEST_F(Example, LostAck) {
   start({1, 2, 3}, 1);
@@ -410,6 +417,7 @@ TEST_F(Example, PowerCut) {
   const Index written = diskOf(1).lastIndex();
   say("power cut: log on disk up to ", written, ", state machine at ", log().applied());
   EXPECT_LE(log().applied(), written) << "Only written entries may be applied.";
+  EXPECT_GE(log().applied(), 12) << "Entry 12 is written, so it must be applied.";
   if (log().applied() <= written) return;
   Row applied{.label = "node 1: state machine", .from = 11};
   for (Index i = applied.from; i <= log().applied(); ++i) {
@@ -432,6 +440,7 @@ TEST_F(Example, TwoCampaigns) {
   proposeIfLeader("green");
   say("node 2 has ", entry12(2), "; node 3 has ", entry12(3));
   EXPECT_EQ(entry12(2), "no entry 12") << "A node must not lead one term twice.";
+  EXPECT_EQ(entry12(3), "12/t1 green") << "The second campaign must succeed.";
   if (diskOf(2).lastIndex() < 12) return;
   const std::string term = text("term ", status().hardState.term);
   drawLanes(
@@ -499,6 +508,47 @@ TEST_F(Example, Whole) {
                : text("wrote commit index ", ownDisk->initialState().hardState.commit));
   }
   EXPECT_EQ(status().applied, 13) << "Node 1 must apply both entries in the end.";
+  EXPECT_EQ(ownDisk->lastIndex(), 13) << "Node 1 must have written both entries.";
+}
+
+using Repair = AsyncWrites;
+
+TEST_F(Repair, QueuesAPromiseBehindEarlierWrites) {
+  start({1, 2, 3}, 2);
+  node1().isSlow = true;
+  cluster.propose(2);
+  cluster.write(2);
+  cluster.deliver(cluster.deliver(2, 1));  // the same MsgApp arrives twice
+  const auto acks = [&] {
+    cluster.write(1);
+    return std::ranges::count(cluster.network, MsgAppResp, &Message::type);
+  };
+  EXPECT_EQ(acks(), 0) << "No acknowledgement may leave before entry 12 is on disk.";
+  while (!node1().appends.empty()) node1().finishWrite();
+  EXPECT_EQ(acks(), 2) << "The repeated MsgApp must be acknowledged as well.";
+}
+
+TEST_F(Repair, WritesOnlyIfThereIsDataOrAPromise) {
+  start({1, 2, 3}, 1);
+  EXPECT_EQ(diskOf(1).initialState().hardState.commit, 11)
+      << "A new hard state must be written even if no promise waits for it.";
+  cluster.local(1, MsgBeat);
+  EXPECT_EQ(node1().finishedWrites, 0) << "A Ready with only heartbeats needs no write.";
+}
+
+TEST_F(Repair, StillAppliesUnstableEntriesWithSynchronousWrites) {
+  EXPECT_TRUE(RawNode({.id = 1, .storage = diskUpTo10({1})}).applyUnstableEntries())
+      << "The synchronous loop writes before it applies, so it need not wait for a report.";
+}
+
+TEST_F(Repair, AcceptsOnlyTheReportsOfTheCurrentTerm) {
+  replaceAndRestore();
+  EXPECT_EQ(deliverReport(2), "12/t2 in term 3")
+      << "A report must name the log's last entry, and carry the node's own term.";
+  node1().finishWrite();
+  deliverReport(3);
+  EXPECT_EQ(log().unstable().offset(), 14)
+      << "The report of the last write must release the entries 12 and 13.";
 }
 
 }  // namespace
