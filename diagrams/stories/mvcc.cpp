@@ -238,7 +238,10 @@ TEST(Example, Deletion) {
   say("colour is deleted at ", store.currentRev());
   say("Ada reads at 6: ", list(store, 6));
   say("Ada reads at 5: ", list(store, 5));
-  EXPECT_EQ(list(store, 5), before);
+  EXPECT_EQ(list(store, 5), before) << "A deletion must not change an earlier revision.";
+  EXPECT_EQ(list(store, 6), "size=large") << "The deletion must take effect at revision 6.";
+  EXPECT_EQ(records(store), "blue at 2, small at 3, red at 4, large at 5, tombstone at 6")
+      << "The bucket must keep its records, and gain a tombstone.";
 }
 
 TEST(Example, Compaction) {
@@ -247,7 +250,9 @@ TEST(Example, Compaction) {
   EXPECT_FALSE(store.compact(5));
   say("kept: ", records(store));
   say("Ada reads at 5: ", list(store, 5));
-  EXPECT_EQ(list(store, 5), before);
+  EXPECT_EQ(list(store, 5), before) << "A compaction at 5 must not change a read at 5.";
+  EXPECT_EQ(records(store), "red at 4, large at 5, tombstone at 6, huge at 7")
+      << "Exactly the records that were replaced by revision 5 must go.";
   if (list(store, 5) == before) return;
   Story(kFirst, kEnd - 1, "revision")
       .draw(
@@ -273,7 +278,9 @@ TEST(Example, Watch) {
   for (const auto& [key, value] : cache) cached += text(" ", key, "=", value);
   say("Bob's cache:", cached);
   say("the store:   ", list(store, 0));
-  EXPECT_EQ(cached, " " + list(store, 0));
+  EXPECT_EQ(cached, " " + list(store, 0)) << "Bob must learn of the deletion at revision 6.";
+  EXPECT_EQ(records(store), "large at 5, tombstone at 6, huge at 7")
+      << "A compaction at 6 must keep the values at 6, and every change from 6 on.";
 }
 
 TEST(Example, Hashes) {
@@ -303,12 +310,34 @@ TEST(Example, WholeStory) {
   store.put("size", "huge");
   (void)store.compact(5);
   say("page 2: ", store.range({"size"}, listRev)->at(0).value.view());
+  EXPECT_EQ(list(store, listRev), "colour=red size=large");
 
   (void)store.compact(6);
   say("page 2 again: ", store.range({"size"}, listRev).error().message());
   say("new list: ", list(store, store.currentRev()));
   EXPECT_EQ(store.range(kAll, listRev).error(), mvcc::Errc::Compacted);
   EXPECT_EQ(list(store, 7), "size=huge");
+}
+
+TEST(Repair, GivesEachDeletedKeyATombstoneInOneRevision) {
+  Store store = storeAt(5);
+  EXPECT_EQ(store.deleteRange(kAll), 2) << "The result is the number of deleted keys.";
+  ASSERT_EQ(store.currentRev(), 6) << "Both deletions must share revision 6.";
+  EXPECT_EQ(store.size(), 6) << "Each tombstone needs a sub revision of its own.";
+  EXPECT_EQ(list(store, 6), "") << "A read at revision 6 must find neither key.";
+  EXPECT_EQ(store.deleteRange(kAll), 0) << "A deleted key must not be deleted again.";
+  EXPECT_EQ(store.currentRev(), 6) << "Deleting nothing must still take no revision.";
+}
+
+TEST(Repair, RemovesOnlyWhatNoReadNeeds) {
+  Store store = storeAt(7);
+  EXPECT_FALSE(store.compact(2));
+  ASSERT_EQ(store.size(), 6) << "A compaction at 2 must keep every record, even of a newer key.";
+  EXPECT_FALSE(store.compact(7));
+  EXPECT_EQ(records(store), "huge at 7")
+      << "A key that was deleted before the compaction revision must lose all its records.";
+  EXPECT_FALSE(store.index_.contains("colour"))
+      << "The removed changes must also leave the key index.";
 }
 
 }  // namespace
