@@ -207,8 +207,9 @@ TEST(Example, Halfway) {
     say("  keys: ", keys(state));
   };
   send("A: ", takeLockAndRead());
-  EXPECT_EQ(keys(state), "lock=free");
+  EXPECT_EQ(keys(state), "lock=free") << "A rejected transaction must change no key.";
   send("A retries: ", takeLock());
+  EXPECT_EQ(keys(state), "door=open lock=mine") << "The retry must execute both puts.";
 }
 
 TEST(Example, SkipReads) {
@@ -217,6 +218,7 @@ TEST(Example, SkipReads) {
     const auto result = naiveTxn(state, takeLockAndRead(), member == 1);
     say("member ", member, result ? ": executed, " : ": rejected, ", keys(state));
     EXPECT_EQ(!result, member == 1);
+    EXPECT_EQ(valueOf(state, "lock"), member == 1 ? "free" : "mine");
   }
 }
 
@@ -227,6 +229,7 @@ TEST(Example, NoBudget) {
     const auto result = apply::txn(state, takeLockAndRead(), budget.get());
     say("member ", member, result ? ": executed, " : ": rejected, ", keys(state));
     EXPECT_FALSE(result);
+    EXPECT_EQ(keys(state), "lock=free");
   }
 }
 
@@ -238,7 +241,9 @@ std::vector<raftpb::Entry> wholeLog() {
 
 TEST(Example, UnknownRequest) {
   State state = withFreeLock();
-  for (const auto& entry : wholeLog()) EXPECT_TRUE(applyEntry(state, entry));
+  for (const auto& entry : wholeLog()) {
+    EXPECT_TRUE(applyEntry(state, entry)) << "An entry that can be decoded must not stop the member.";
+  }
   for (const auto& entry :
        {kAuthEnable, entryOf(26, pb::DeleteRangeRequest{.key = "lock"})}) {
     const auto applied = applyEntry(state, entry);
@@ -249,7 +254,8 @@ TEST(Example, UnknownRequest) {
     say("entry ", entry.index, ": ", resultOf(applied->outcome));
   }
   say("after entry ", state.consistentIndex, ": ", keys(state));
-  EXPECT_EQ(state.consistentIndex, 24);
+  EXPECT_EQ(state.consistentIndex, 24) << "The member must apply every entry up to 24, and stop at entry 25.";
+  EXPECT_EQ(keys(state), "door=open lock=mine") << "Entry 26 must not delete the lock.";
 }
 
 TEST(Example, WholeStory) {
@@ -265,8 +271,49 @@ TEST(Example, WholeStory) {
     say(keys(member), ", revision ", member.kv.currentRev(), ", hash ",
         *member.kv.hashByRev());
   }
+  EXPECT_EQ(keys(one), "door=open lock=mine");
+  EXPECT_EQ(one.kv.currentRev(), 8);
   EXPECT_EQ(*two.kv.hashByRev(), *one.kv.hashByRev());
   EXPECT_EQ(*three.kv.hashByRev(), *one.kv.hashByRev());
+}
+
+const pb::RequestOp kInvalidPut{pb::PutRequest{.key = "door", .lease = 7}};
+
+TEST(Repair, FindsEveryKindOfErrorBeforeTheFirstWrite) {
+  const std::pair<pb::RequestOp, const char*> cases[] = {
+      {kInvalidPut, "A put with an unknown lease"},
+      {{pb::RangeRequest{.key = "lock", .revision = 99}}, "A read of a future revision"},
+      {{pb::RangeRequest{.key = "lock", .revision = 3}}, "A read of a compacted revision"}};
+  for (const auto& [last, what] : cases) {
+    State state = withFreeLock();
+    EXPECT_FALSE(state.kv.compact(5));
+    pb::TxnRequest request = takeLock();
+    request.success.push_back(last);
+    EXPECT_FALSE(apply::txn(state, request)) << what << " must make the transaction fail.";
+    EXPECT_EQ(state.kv.currentRev(), 7) << what << " must be found before the first write.";
+  }
+}
+
+TEST(Repair, ChecksAndExecutesOnlyTheChosenBranch) {
+  State state = withFreeLock();
+  const auto first = apply::txn(state, txnOf({valueIs("lock", "free")},
+      {{putOf("lock", "mine")}, {pb::RangeRequest{.key = "lock", .revision = 7}}}, {kInvalidPut}));
+  EXPECT_TRUE(first && first->succeeded) << "The compare holds and its branch is valid, so the transaction must succeed.";
+  const auto second = apply::txn(state, txnOf({valueIs("lock", "free")}, {kInvalidPut}, {{putOf("door", "shut")}}));
+  EXPECT_TRUE(second && !second->succeeded) << "A false compare is no error, and selects the branch failure.";
+  EXPECT_EQ(keys(state), "door=shut lock=mine") << "The put of each chosen branch must run.";
+  EXPECT_EQ(state.kv.currentRev(), 9) << "Each put must run only once.";
+  EXPECT_FALSE(apply::txn(state, txnOf({valueIs("lock", "free")}, {}, {{putOf("door", "open")}, kInvalidPut})))
+      << "The branch failure must be checked too, if it is the chosen one.";
+  EXPECT_EQ(valueOf(state, "door"), "shut") << "A rejected branch must change no key.";
+}
+
+TEST(Repair, ReturnsTheOutcomeOfARequestThatItCanDecode) {
+  State state = withFreeLock();
+  const auto applied = applyEntry(state, entryOf(20, takeLockAndRead()), noClient);
+  ASSERT_TRUE(applied) << "A request that all members reject must not stop the member.";
+  EXPECT_EQ(applied->outcome.refusal, mvcc::Errc::FutureRev) << "The outcome must still hold the rejection.";
+  EXPECT_TRUE(applied->outcome.budget) << "The request must get its budget from budgetFor.";
 }
 
 }  // namespace
