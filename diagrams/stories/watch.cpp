@@ -246,7 +246,7 @@ struct Watched {
     for (const auto& [key, value] : client.cache) cache += text(" ", key, "=", value);
     say(client.name, " receives", client.received, "; cache:", cache,
         client.cache == truth ? "" : "  WRONG");
-    EXPECT_EQ(client.cache, truth);
+    EXPECT_EQ(client.cache, truth) << client.name << "'s cache must equal the store, unless the watch was cancelled.";
   }
 
   pb::WatchCreateRequest request;
@@ -258,8 +258,10 @@ struct Watched {
 TEST(Example, FourColors) {
   Watched run;
   run.putFourColors();
-  run.report(run.ada);
-  run.report(run.bob);
+  for (Client* each : {&run.ada, &run.bob}) {
+    run.report(*each);
+    EXPECT_EQ(each->received, " 2 3 4 5") << each->name << " must receive every revision once, in order.";
+  }
 }
 
 TEST(Example, TwoKeys) {
@@ -269,8 +271,10 @@ TEST(Example, TwoKeys) {
     run.kv.put("color", "red");
     run.kv.put("size", "big");
   });
-  run.report(run.ada);
-  run.report(run.bob);
+  for (Client* each : {&run.ada, &run.bob}) {
+    run.report(*each);
+    EXPECT_EQ(each->received, " 2 3 3") << each->name << " must receive every event once.";
+  }
 }
 
 TEST(Example, Deletion) {
@@ -283,7 +287,8 @@ TEST(Example, Deletion) {
   run.report(run.bob);
   EXPECT_FALSE(run.kv.compact(5));
   run.report(run.cy);
-  EXPECT_TRUE(run.cy.isCancelled);
+  EXPECT_TRUE(run.cy.isCancelled) << "Cy's next revision is gone, so her watch must end with an error.";
+  EXPECT_EQ(run.bob.received, " 2 3 4") << "Bob reads in time, and must receive every event.";
 }
 
 TEST(Example, LongAbsence) {
@@ -297,6 +302,8 @@ TEST(Example, LongAbsence) {
   say("Cy resumes at 6, with the store at ", run.kv.currentRev());
   say("calls of catchUp: ", calls, "; records read per call: ", 5000 / calls);
   EXPECT_EQ(calls, 5);
+  EXPECT_EQ(run.cy.received, "") << "No event from revision 6 on concerns Cy.";
+  EXPECT_FALSE(run.watchable.isBehind(kCy)) << "Cy must be synced in the end.";
 }
 
 TEST(Example, QuietKey) {
@@ -314,6 +321,41 @@ TEST(Example, QuietKey) {
   }
   EXPECT_TRUE(run.ada.isCancelled);
   EXPECT_FALSE(run.bob.isCancelled);
+}
+
+struct Repair : testing::Test, Member {
+  Repair() {
+    for (const char* each : {"blue", "red", "pink", "gold"}) put(each);
+  }
+};
+
+TEST_F(Repair, StopsAtAFullOutboxAndResumesThere) {
+  for (const char* each : {"grey", "teal", "navy"}) put(each);
+  for (const StreamId id : {kAda, kBob, kCy}) {
+    ASSERT_EQ(minRev(id), 4) << "Two events fill an outbox, so every watcher must wait at revision 4.";
+    for (int slice = 0; slice < 9; ++slice) {
+      const auto before = sent[id].size();
+      send(id);
+      EXPECT_LE(sent[id].size(), before + 3) << "A full outbox must take no more events.";
+    }
+    EXPECT_EQ(sent[id], (Revisions{2, 3, 4, 5, 6, 7, 8})) << "Every slow client must receive every revision once, in order.";
+  }
+  put("blue");
+  EXPECT_FALSE(watchable.isBehind(kBob)) << "A watcher that has caught up must be synced.";
+  EXPECT_EQ(minRev(kBob), 10) << "Queuing an event must move minRev past its revision.";
+}
+
+TEST_F(Repair, CancelsOnlyAWatcherWhoseNextRevisionIsGone) {
+  watchable.ask(kv, kCy, {pb::WatchCreateRequest{.key = "color", .startRevision = 5}});
+  EXPECT_FALSE(kv.compact(5));
+  Revisions cancellations;
+  for (int slice = 0; slice < 4; ++slice) {
+    for (const auto& response : send(kCy)) {
+      if (response.canceled) cancellations.push_back(response.compactRevision);
+    }
+  }
+  EXPECT_EQ(sent[kCy], (Revisions{2, 3, 5})) << "The compaction at 5 keeps revision 5, so a watcher at 5 must continue.";
+  EXPECT_EQ(cancellations, Revisions{5}) << "The watcher at 4 must be cancelled once, with the compaction revision.";
 }
 
 }  // namespace
