@@ -16,7 +16,7 @@ void check(const std::string& name, const History& history, bool isValid) {
   const bool accepts = !rafttest::findContradiction(history);
   const char* const harm = isValid ? "   <- FALSE ALARM" : "   <- MISSED";
   say(name, accepts ? "accepted" : "rejected", accepts == isValid ? "" : harm);
-  EXPECT_EQ(accepts, isValid);
+  EXPECT_EQ(accepts, isValid) << (isValid ? "A history with a legal order must be accepted." : "A history with a stale read must be rejected.");
 }
 
 TEST(Example, TwoHistories) {
@@ -63,6 +63,24 @@ TEST(Pictures, Histories) {
   drawHistory("late", example(true),
               {.guides = {{.at = 40, .text = "green has replaced blue"}},
                .legend = {unanswered}});
+}
+
+TEST(Repair, LetsAnUnansweredWriteTakeEffectLateOrNever) {
+  constexpr std::uint64_t kLate = kNever - 9;
+  const auto blue = put("blue", 1, 2), green = put("green", 5, kNever);
+  EXPECT_TRUE(isLinearizable({blue, green, get("blue", kLate, kLate + 1), get("green", kLate + 2, kLate + 3)}))
+      << "A put without a response may take effect at any later time.";
+  EXPECT_TRUE(isLinearizable({blue, green, get("blue", kLate, kLate + 1)}))
+      << "A put without a response may never take effect.";
+  EXPECT_TRUE(isLinearizable({blue, put(kAbsent, 5, kNever), get(kAbsent, 8, 9)}))
+      << "A deletion without a response may take effect too.";
+  EXPECT_FALSE(isLinearizable({blue, get("green", 3, 4), green}))
+      << "A put without a response cannot take effect before its call.";
+}
+
+TEST(Repair, KeepsEachKeysOperationsApart) {
+  EXPECT_EQ(rafttest::findContradiction({put("green", 1, kNever, "x"), get("green", 3, 4, "y")}), "y")
+      << "A put of the key x cannot explain a get of the key y.";
 }
 
 }  // namespace
