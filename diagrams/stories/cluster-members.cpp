@@ -120,6 +120,7 @@ TEST_F(Example, AddFirst) {
   const bool isWritable = write(1, "green");
   request(ConfChangeRemoveNode, memberAt(3, 3));
   EXPECT_TRUE(isWritable) << "an accepted change must leave a quorum";
+  EXPECT_EQ(voters(), " 1 2") << "the removal must be accepted";
 }
 
 TEST_F(Example, TwoOperators) {
@@ -135,6 +136,7 @@ TEST_F(Example, TwoOperators) {
     say("entry ", commit(1), " adds ", member.id, ": the voters are", voters());
   }
   EXPECT_TRUE(write(1, "green")) << "one machine must not become two voters";
+  EXPECT_EQ(voters(), " 1 2 4") << "the first addition must take effect";
 }
 
 TEST_F(Example, OldCopy) {
@@ -167,6 +169,7 @@ TEST_F(Example, OldCopy) {
         application(3).value);
   }
   EXPECT_NE(application(3).value, "pink") << "an uncommitted entry must not be applied";
+  EXPECT_TRUE(up_.at(3).lossEvidence) << "member 3 must notice that it lost an entry";
 }
 
 TEST_F(Example, Whole) {
@@ -178,6 +181,7 @@ TEST_F(Example, Whole) {
   request(ConfChangeAddNode, memberAt(4, 4));
   request(ConfChangeRemoveNode, memberAt(3, 3));
   request(ConfChangeAddNode, memberAt(4, 4));
+  EXPECT_EQ(voters(), " 1 2 4");
   restart(4);
   passTicks(2);
   say("member 4 starts with an empty disk, and receives ", application(4).value);

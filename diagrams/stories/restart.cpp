@@ -118,7 +118,8 @@ TEST(Example, Killed) {
   say("after open:          ", ranges(notes));
   process.work();
   say("after the Readies:   ", ranges(notes));
-  EXPECT_EQ(ranges(notes), before) << "each committed note must be present exactly once";
+  EXPECT_EQ(ranges(notes), "notes 4..12040")
+      << "each committed note must be present exactly once";
 }
 
 TEST(Example, TwoChanges) {
@@ -131,6 +132,7 @@ TEST(Example, TwoChanges) {
   for (const raft::NodeId id : process.member.members_.voters) voters += text(" ", id);
   say("restart: last index ", process.member.log_->lastIndex(), ", commit index ",
       process.node.status().hardState.commit, ", members", voters);
+  EXPECT_EQ(voters, " 1 2 3 4") << "only the first change is known to be committed";
   EXPECT_FALSE(process.node.campaign());
   process.work();
   EXPECT_FALSE(process.node.step(

@@ -175,6 +175,9 @@ TEST_F(Example, Whole) {
   passTicks(1);
   sayProgress("member 2 applies entry 8         ");
   EXPECT_EQ(seen_.size(), 100U);
+  for (const auto& [client, colour] : seen_) {
+    EXPECT_EQ(colour, client == 1 ? "red" : "blue") << "only client 1 precedes the write";
+  }
   EXPECT_EQ(requests_, 3);
 }
 
