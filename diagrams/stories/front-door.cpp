@@ -5,10 +5,14 @@
 #include <atomic>
 #include <mutex>
 
+#include "calls.hpp"
 #include "csp/select.hpp"
 #include "node/node.hpp"
 #include "story.hpp"
+
+#ifndef __wasm__
 #include "threads.hpp"
+#endif
 
 namespace story {
 namespace {
@@ -22,6 +26,8 @@ using csp::Unit;
 using node::Proposal;
 using raftpb::Message;
 using raftpb::MessageType;
+
+#ifndef __wasm__
 using Call = Thread<Error>;
 
 // Appends or drops a proposal, and wins an election with one vote.
@@ -199,6 +205,122 @@ TEST_F(Example, WholeLife) {
   stop.close();
   report(put("white"), Errc::Stopped);
   reportLog("color=blue, color=red");
+}
+#endif
+
+// What "Repair it" requires. The test's thread plays the event loop.
+struct Repair : testing::Test {
+  node::Doors doors;
+  const std::shared_ptr<node::Node> node = std::make_shared<node::Node>(doors);
+  const csp::Cancellable request = csp::withCancel(csp::background());
+
+  Caller propose(csp::Context ctx = csp::background()) {
+    return Caller([ctx, n = node] { return n->propose(ctx, "color=blue"); });
+  }
+  Caller step(MessageType type, csp::Context ctx = csp::background()) {
+    return Caller([=, n = node] { return n->step(ctx, {.type = type, .from = 2}); });
+  }
+
+  static bool hasSender(const auto& channel) {
+    return eventually([&] { return channel.waitingSenders() == 1; });
+  }
+  // Takes a proposal, and returns its result channel once the proposer waits there.
+  Channel<Error> take() {
+    const bool isSent = hasSender(doors.propc);
+    EXPECT_TRUE(isSent) << "The proposal must be sent on propc.";
+    if (!isSent) return {};
+    const Proposal p = *doors.propc.recv();
+    EXPECT_EQ(p.message.entries.size(), 1) << "The proposal must carry its entry.";
+    const bool waits =
+        p.result && eventually([&] { return p.result.waitingReceivers() == 1; });
+    EXPECT_TRUE(waits)
+        << "The proposer must wait for the verdict on a channel of its own.";
+    return waits ? p.result : Channel<Error>();
+  }
+};
+
+TEST_F(Repair, ReturnsEachProposerItsOwnVerdict) {
+  const Caller blue = propose();
+  const Channel<Error> first = take();
+  if (!first) return;
+  const Caller red = propose();
+  const Channel<Error> second = take();
+  if (!second) return;
+  second.send(Errc::ProposalDropped);
+  ASSERT_EQ(red.outcome(), "raft proposal dropped")
+      << "A dropped proposal must fail with its own verdict.";
+  first.send({});
+  EXPECT_EQ(blue.outcome(), "nil") << "An appended proposal must return nil.";
+}
+
+TEST_F(Repair, LeavesEitherWaitWhenTheContextEnds) {
+  const Caller taken = propose(request.context);
+  if (!take()) return;
+  const Caller offered = propose(request.context);
+  hasSender(doors.propc);
+  request.cancel();
+  EXPECT_EQ(offered.outcome(), "context canceled")
+      << "The wait on propc must end with the context's error.";
+  EXPECT_EQ(taken.outcome(), "context canceled")
+      << "The wait for the verdict must end with the context's error.";
+}
+
+TEST_F(Repair, ExpectsNoVerdictWithoutWait) {
+  const Caller forwarded = step(MessageType::MsgProp);
+  ASSERT_TRUE(hasSender(doors.propc)) << "A proposal must take propc, even without wait.";
+  const Channel<Error> result = doors.propc.recv()->result;
+  EXPECT_EQ(forwarded.outcome(), "nil")
+      << "Without wait, the call must return once the event loop has the message.";
+  EXPECT_TRUE(!result || result.capacity() > 0)
+      << "Without wait, the event loop must not be left to wait for a receiver.";
+}
+
+TEST_F(Repair, LeavesEitherWaitWhenTheNodeStops) {
+  const Caller taken = propose();
+  if (!take()) return;
+  const Caller offered = propose();
+  hasSender(doors.propc);
+  doors.done.close();
+  EXPECT_EQ(offered.outcome(), "raft: stopped")
+      << "The wait on propc must end with Stopped when the node stops.";
+  EXPECT_EQ(taken.outcome(), "raft: stopped")
+      << "The wait for the verdict must end with Stopped when the node stops.";
+}
+
+TEST_F(Repair, LetsTheEventLoopAnswerAProposerThatHasLeft) {
+  const Caller blue = propose(request.context);
+  const Channel<Error> result = take();
+  if (!result) return;
+  request.cancel();
+  ASSERT_EQ(blue.outcome(), "context canceled") << "The proposer must be free to leave.";
+  const Caller loop([result] { return result.send(Errc::ProposalDropped), Error(); });
+  ASSERT_EQ(loop.outcome(), "nil")
+      << "The event loop must not block on the verdict of a proposer that has left.";
+}
+
+TEST_F(Repair, SendsEveryOtherMessageOnRecvc) {
+  using enum MessageType;
+  for (const MessageType type : {MsgVoteResp, MsgVote, MsgApp, MsgHeartbeat}) {
+    const Caller peer = step(type);
+    ASSERT_TRUE(hasSender(doors.recvc))
+        << "A " << name(type) << " is not a proposal, so it must take recvc.";
+    EXPECT_EQ(doors.recvc.recv()->type, type) << "The message must arrive unchanged.";
+    ASSERT_EQ(peer.outcome(), "nil")
+        << "The call must return once the event loop has the message.";
+  }
+}
+
+TEST_F(Repair, GivesTheWaitOnRecvcBothExits) {
+  const Caller impatient = step(MessageType::MsgVoteResp, request.context);
+  ASSERT_TRUE(hasSender(doors.recvc)) << "A vote must wait on recvc for the event loop.";
+  request.cancel();
+  ASSERT_EQ(impatient.outcome(), "context canceled")
+      << "The wait on recvc must end with the context's error.";
+  const Caller patient = step(MessageType::MsgVoteResp);
+  hasSender(doors.recvc);
+  doors.done.close();
+  EXPECT_EQ(patient.outcome(), "raft: stopped")
+      << "The wait on recvc must end with Stopped when the node stops.";
 }
 
 }  // namespace
