@@ -4,15 +4,18 @@
 
 #include <atomic>
 
+#include "calls.hpp"
 #include "csp/select.hpp"
 #include "node/node.hpp"
 #include "story.hpp"
+
+#ifndef __wasm__
 #include "threads.hpp"
+#endif
 
 namespace story {
 namespace {
 
-using Call = Thread<base::Error>;
 using Entries = std::vector<raftpb::Entry>;
 using raft::ReadyPtr;
 
@@ -23,6 +26,9 @@ std::string names(const Entries& entries) {
   }
   return all;
 }
+
+#ifndef __wasm__
+using Call = Thread<base::Error>;
 
 Row namedRow(const std::string& label, const Entries& entries) {
   Row row{.label = label};
@@ -113,6 +119,8 @@ TEST_F(Example, BusyDisk) {
   processAll();
   EXPECT_FALSE(waited) << "The event loop must take proposals during a write.";
   EXPECT_EQ(fsyncs, 2) << "Red and green must share an fsync.";
+  EXPECT_EQ(names(applied), "no-op, blue, red, green")
+      << "Each Put must be applied once.";
 
   Lane loop{.label = "event loop"}, application{.label = "application"};
   if (waited) {
@@ -137,6 +145,7 @@ TEST_F(Example, NoLeader) {
   processAll();
   say("The election is over");
   EXPECT_EQ(report(blue), "nil") << "The new leader must accept blue.";
+  EXPECT_EQ(names(applied), "no-op, blue") << "Blue must be applied after the election.";
 }
 
 TEST_F(Example, StalledLoop) {
@@ -154,6 +163,7 @@ TEST_F(Example, StalledLoop) {
   say(calls->load(), " calls returned; the application ",
       timer.isBlocked() ? "is BLOCKED" : "continues");
   EXPECT_FALSE(timer.isBlocked()) << "A tick must never block.";
+  EXPECT_EQ(stalled->doors_.tickc.size(), 128) << "Every tick that fits must be queued.";
 }
 
 TEST_F(Example, FirstAdvance) {
@@ -191,6 +201,8 @@ TEST_F(Example, SlowVote) {
   const bool leads = status->softState.lead == 1;
   say("  node 1: ", leads ? "leader" : "candidate", " in term ", status->hardState.term);
   EXPECT_FALSE(leads) << "An unwritten vote must not count.";
+  processAll();
+  EXPECT_EQ(names(applied), "no-op") << "The node must win once its vote is written.";
 }
 
 TEST_F(Example, ThreePuts) {
@@ -215,6 +227,144 @@ TEST_F(Example, ThreePuts) {
   EXPECT_EQ(names(applied), "no-op, blue, red, green")
       << "Each Put must be applied once.";
   EXPECT_EQ(fsyncs, 3) << "The vote and the four entries must take three fsyncs.";
+}
+#endif
+
+// What "Repair it" requires. A repair of the event loop need only serve the four channels
+// of the attempt, so the node is never stopped or destroyed.
+struct Repair : testing::Test {
+  node::Doors doors;
+  node::Node* node = nullptr;
+  Entries written, applied;
+
+  void start(raft::Logger logger = {}) {
+    node = node::startNode({.id = 1, .logger = logger}, doors).release();
+    node->loop_.detach();
+  }
+  std::string propose(const char* color) {
+    return Caller([color, n = node] { return n->propose(csp::background(), color); })
+        .outcome();
+  }
+  std::string tick(int times) {
+    return Caller([times, n = node] {
+             for (int i = 0; i < times; ++i) n->tick();
+             return base::Error();
+           })
+        .outcome();
+  }
+
+  bool isOffered() {
+    return eventually([&] { return doors.readyc.waitingSenders() > 0; });
+  }
+  bool isIdle() {
+    return eventually([&] { return doors.tickc.waitingReceivers() > 0; });
+  }
+  void note(const raft::Ready& rd) {
+    written.insert(written.end(), rd.entries.begin(), rd.entries.end());
+    applied.insert(applied.end(), rd.committedEntries.begin(), rd.committedEntries.end());
+  }
+  bool advance() {
+    if (!eventually([&] { return doors.advancec.waitingReceivers() > 0; })) return false;
+    node->advance();
+    return true;
+  }
+  void process(int readies) {
+    for (int i = 0; i < readies; ++i) {
+      ASSERT_TRUE(isOffered())
+          << "The event loop must offer a Ready whenever there is work.";
+      note(**doors.readyc.recv());
+      ASSERT_TRUE(advance()) << "The event loop must wait for the advance of its Ready.";
+    }
+  }
+};
+
+TEST_F(Repair, TakesInputsWhileAReadyIsOnOfferOrOutstanding) {
+  start();
+  tick(raft::Config().electionTick);
+  process(3);
+  if (HasFailure()) return;
+  ASSERT_EQ(names(applied), "no-op")
+      << "Three Readies must elect the node, and apply its no-op entry.";
+  ASSERT_TRUE(isIdle() && doors.readyc.waitingSenders() == 0)
+      << "Without work, the event loop must wait for input and offer no Ready.";
+  ASSERT_EQ(propose("blue"), "nil") << "The leader must accept a proposal.";
+  ASSERT_EQ(propose("red"), "nil")
+      << "The event loop must take proposals while its Ready is on offer.";
+  ASSERT_TRUE(isOffered()) << "The event loop must offer a Ready for the new entries.";
+  note(**doors.readyc.recv());
+  ASSERT_EQ(propose("green"), "nil")
+      << "The event loop must take proposals while the application writes.";
+  ASSERT_TRUE(isIdle()) << "The event loop must take ticks while the application writes.";
+  ASSERT_EQ(doors.readyc.waitingSenders(), 0)
+      << "No second Ready may be offered before the advance.";
+  ASSERT_TRUE(advance()) << "The event loop must wait for the advance of its Ready.";
+  process(2);
+  EXPECT_EQ(names(written), "no-op, blue, red, green")
+      << "Each entry must be written once.";
+  EXPECT_EQ(names(applied), names(written)) << "Each entry must be applied once.";
+}
+
+TEST_F(Repair, DropsATickThatDoesNotFit) {
+  const auto gate = csp::Channel<csp::Unit>::make();
+  const auto warnings = std::make_shared<std::atomic<int>>(0);
+  start([=](raft::Level level, const std::string&) {
+    if (level == raft::Level::Warning)
+      ++*warnings;
+    else
+      gate.recv();
+  });
+  EXPECT_FALSE(node->campaign(csp::background()));
+  ASSERT_TRUE(eventually([&] { return gate.waitingReceivers() == 1; }));
+  tick(128);
+  ASSERT_EQ(doors.tickc.size(), 128) << "Every tick that fits must be queued.";
+  EXPECT_EQ(*warnings, 0) << "A tick that is queued must not cause a warning.";
+  ASSERT_EQ(tick(1), "nil") << "A tick must not wait for space in a full buffer.";
+  EXPECT_EQ(*warnings, 1) << "A dropped tick must cause one warning.";
+  doors.done.close();
+  ASSERT_EQ(tick(1), "nil") << "A tick must not block after the node has stopped.";
+  EXPECT_EQ(*warnings, 1)
+      << "A tick must not cause a warning after the node has stopped.";
+}
+
+// Returns the next Ready, which is then outstanding.
+raft::Ready accept(raft::RawNode& raw) {
+  const raft::Ready rd = raw.readyWithoutAccept();
+  raw.acceptReady(rd);
+  return rd;
+}
+
+TEST_F(Repair, CountsOnlyTheVoteThatWasWritten) {
+  raft::RawNode raw({.id = 1});
+  EXPECT_FALSE(raw.step({.type = raftpb::MessageType::MsgHup}));
+  const raft::Ready first = accept(raw);
+  EXPECT_FALSE(raw.step({.type = raftpb::MessageType::MsgHup}));
+  raw.advance(first);
+  ASSERT_EQ(raw.lead(), raft::kNone)
+      << "The Ready wrote the vote of term 1, so the node must not win term 2.";
+  raw.advance(accept(raw));
+  EXPECT_EQ(raw.lead(), 1) << "The node must win once its vote of term 2 is written.";
+}
+
+TEST_F(Repair, CommitsOnlyTheEntriesThatWereWritten) {
+  raft::RawNode raw({.id = 1});
+  EXPECT_FALSE(raw.step({.type = raftpb::MessageType::MsgHup}));
+  raw.advance(accept(raw));
+  ASSERT_EQ(raw.lead(), 1) << "The node must win once its vote is written.";
+  EXPECT_EQ(raw.status().hardState.commit, 0) << "The no-op entry is not written yet.";
+  raw.advance(accept(raw));
+  ASSERT_EQ(raw.status().hardState.commit, 1) << "A written entry must be committed.";
+  for (const Index commit : {1, 3}) {
+    const raft::Ready rd = accept(raw);
+    EXPECT_FALSE(raw.step({.type = raftpb::MessageType::MsgProp, .entries = Entries(2)}));
+    raw.advance(rd);
+    ASSERT_EQ(raw.status().hardState.commit, commit)
+        << "The written entries must be committed, but none that arrived during the "
+           "write.";
+    EXPECT_EQ(raw.status().applied, 1)
+        << "Only the Ready's committed entries count as applied.";
+  }
+  EXPECT_EQ(accept(raw).entries.size(), 2)
+      << "The last two proposed entries must still be written.";
 }
 
 }  // namespace
