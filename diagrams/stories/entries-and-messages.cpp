@@ -43,8 +43,8 @@ std::string summary(const Message& m) {
 }
 
 // Returns a message whose field `responses` holds a message, and so on.
-std::string nested(int levels) {
-  std::string bytes;
+std::string nested(int levels, const std::string& innermost = "") {
+  std::string bytes = innermost;
   for (int level = 1; level < levels; ++level) {
     raftpb::Writer out(1 + raftpb::varintSize(bytes.size()) + bytes.size());
     out.tag(14, raftpb::WireType::Bytes);
@@ -124,12 +124,14 @@ TEST_F(Example, Tagged) {
 TEST_F(Example, NewField) {
   const std::string bytes = marshal(heartbeat) + "\x78\x2a";
   EXPECT_FALSE(deliver(2, bytes)) << "An unknown field must be skipped with its value.";
+  EXPECT_EQ(read, heartbeat) << "The known fields must arrive unchanged.";
 }
 
 TEST_F(Example, NewType) {
   const Message future{.type = raftpb::MessageType{24}, .to = 2, .from = 3, .term = 6};
   deliver(2, marshal(future));
   EXPECT_EQ(read.type, future.type) << "An unknown type must keep its number.";
+  EXPECT_EQ(read.term, future.term) << "The fields after the type must still be read.";
 }
 
 TEST_F(Example, HugeIndex) {
@@ -151,6 +153,9 @@ TEST_F(Example, Nested) {
         error ? "error: " + error.message() : text("recursed ", depth, " levels deep"));
     EXPECT_EQ(error == Errc::NestedTooDeep, levels > raftpb::kMaxDepth)
         << "The sender must not control the depth of the recursion.";
+    if (levels <= raftpb::kMaxDepth) {
+      EXPECT_EQ(depth, levels) << "A message within the limit must be read completely.";
+    }
   }
 }
 
@@ -167,6 +172,7 @@ TEST_F(Example, Batches) {
                                {.term = 5, .index = 303, .data = "color=pink"},
                                {.term = 5, .index = 304, .data = std::string(93, 'x')},
                                {.term = 5, .index = 305, .data = "color=gray"}};
+  std::vector<std::size_t> sizes;
   for (std::span rest(log); !rest.empty();) {
     const auto batch = raftpb::limitSize(rest, 40);
     ASSERT_FALSE(batch.empty()) << "Every message must carry at least one entry.";
@@ -175,8 +181,78 @@ TEST_F(Example, Batches) {
       line += text(" ", entryId(e.index, e.term), " (", entryEncodingSize(e), " bytes)");
     }
     say(line);
+    sizes.push_back(batch.size());
     rest = rest.subspan(batch.size());
   }
+  EXPECT_EQ(sizes, (std::vector<std::size_t>{2, 1, 1}))
+      << "A message must carry as many entries as fit into its limit.";
+}
+
+// What "Repair it" requires besides the runs.
+using Repair = Example;
+
+TEST_F(Repair, SkipsAnUnknownFieldOfAnyWireType) {
+  for (const std::string field :
+       {"\x78\xac\x02", "\x7a\x03xyz", "\x7dwxyz", "\x79stuvwxyz"}) {
+    EXPECT_FALSE(unmarshal(field + marshal(append) + field, read))
+        << "The unknown field " << hex(field) << " must be skipped with its whole value.";
+    EXPECT_EQ(read, append) << "The fields after an unknown field must still be read.";
+  }
+  EXPECT_TRUE(unmarshal("\x7a\x03xy", read))
+      << "An unknown field that is cut short must still be an error.";
+}
+
+TEST_F(Repair, StopsExactlyAtTheDepthLimit) {
+  const std::string term = "\x20\x05";
+  EXPECT_FALSE(unmarshal(nested(raftpb::kMaxDepth, term), read))
+      << "Eight levels are within the limit, so they must be accepted.";
+  EXPECT_EQ(unmarshal(nested(raftpb::kMaxDepth + 1, term), read), Errc::NestedTooDeep)
+      << "Nine levels must be rejected as nested too deeply.";
+  EXPECT_EQ(unmarshal(nested(20, term.substr(0, 1)), read), Errc::NestedTooDeep)
+      << "The decoder must stop at the limit, before it reads the deeper levels.";
+}
+
+TEST_F(Repair, KeepsEveryNumber) {
+  for (const int type : {3, 23, 24, 256}) {
+    Message m = append;
+    m.type = static_cast<raftpb::MessageType>(type);
+    m.entries[0].type = static_cast<raftpb::EntryType>(type);
+    m.reject = true;
+    m.commit = Index{1} << 40;
+    EXPECT_FALSE(unmarshal(marshal(m), read)) << "An unknown type must not be an error.";
+    EXPECT_EQ(static_cast<int>(read.type), type) << "A message must keep its type.";
+    EXPECT_EQ(read, m) << "Every other number must arrive unchanged, in its own member.";
+  }
+}
+
+TEST_F(Repair, ReadsEveryNumberThatFits) {
+  const std::pair<std::string, std::uint64_t> cases[] = {
+      {"\x7f", 127},
+      {"\xae\x02", 302},
+      {std::string(8, '\xff') + "\x7f", UINT64_MAX / 2},
+      {std::string(9, '\xff') + '\0', UINT64_MAX / 2},
+      {std::string(9, '\xff') + "\x01", UINT64_MAX}};
+  for (const auto& [bytes, number] : cases) {
+    const std::string input = bytes + "\x05";
+    raftpb::Reader in(input);
+    EXPECT_EQ(in.varint(), number) << "The varint " << hex(bytes) << " must be accepted.";
+    EXPECT_EQ(in.varint(), 5) << "The next read must start right after the varint.";
+  }
+}
+
+TEST_F(Repair, RejectsANumberThatIsTooLongOrCutShort) {
+  const auto errorOf = [](const std::string& end) {
+    const std::string input = std::string(9, '\x80') + end;
+    raftpb::Reader in(input);
+    in.varint();
+    return in.error();
+  };
+  for (const std::string end : {"\x02", "\x03", "\x40", "\x80\x01", "\x81\x01"}) {
+    EXPECT_EQ(errorOf(end), Errc::IntegerOverflow)
+        << "A varint whose tenth byte is " << hex(end.substr(0, 1)) << " must overflow.";
+  }
+  EXPECT_EQ(errorOf(""), Errc::UnexpectedEof)
+      << "Input that ends inside a varint must be reported as cut short.";
 }
 
 using Pictures = Example;
