@@ -57,6 +57,13 @@ raftpb::Entries stored(const MemoryStorage& storage) {
   return all ? *all : raftpb::Entries();
 }
 
+std::string termAt(const MemoryStorage& storage, Index i) {
+  const auto term = storage.term(i);
+  if (term) return text(*term);
+  if (term.error() == Errc::Compacted) return "Compacted";
+  return term.error() == Errc::Unavailable ? "Unavailable" : term.error().message();
+}
+
 void show(const std::string& label, const MemoryStorage& storage) {
   const Index dummy = storage.firstIndex() - 1;
   const auto term = storage.term(dummy);
@@ -111,6 +118,13 @@ struct Example : testing::Test {
     for (int n = 0; n < kMaxMessages && prev < leader.lastIndex(); ++n)
       prev = send(follower, prev);
     if (prev < leader.lastIndex()) say("  ...");
+    EXPECT_EQ(follower.lastIndex(), leader.lastIndex())
+        << "The follower must reach the end of the leader's log.";
+    for (Index i = leader.firstIndex(); i <= leader.lastIndex(); ++i) {
+      if (i < follower.firstIndex() || i > follower.lastIndex()) continue;
+      EXPECT_EQ(termAt(follower, i), termAt(leader, i))
+          << "The follower's entries must have the leader's terms.";
+    }
   }
 
   // Returns the leader's stored entries, below a bracket for its snapshot.
@@ -145,6 +159,8 @@ TEST_F(Example, OldTail) {
   show("after", node3);
   EXPECT_EQ(node3.lastIndex(), 4)
       << "Entries after a conflicting entry must not survive.";
+  EXPECT_EQ(termAt(node3, 4), "2") << "The dummy entry must have the snapshot's term.";
+  EXPECT_EQ(named(stored(node3)), "[]") << "The snapshot must replace every entry.";
   Row after = entriesRow("node 3, after", stored(node3));
   for (Cell& cell : after.cells) cell.look = "bad";
   after.from = node3.firstIndex() - 1;
@@ -176,6 +192,31 @@ TEST_F(Example, Whole) {
   show("node 3", node3);
   EXPECT_EQ(snapshotsSent, 1) << "Only node 3 needs the snapshot.";
   EXPECT_EQ(node3.initialState().confState, kMembers) << "A snapshot names the members.";
+}
+
+// What "Repair it" requires besides the runs.
+using Repair = Example;
+
+TEST_F(Repair, KnowsOneTermMoreThanItHasEntries) {
+  snapshotAndCompact(leader, 4, 0);
+  EXPECT_EQ(termAt(leader, 4), "2")
+      << "The term of the entry before the first is needed.";
+  EXPECT_EQ(termAt(leader, 5), "3") << "The first stored entry must keep its own term.";
+  EXPECT_EQ(termAt(leader, 6), "3") << "The last stored entry must keep its own term.";
+  EXPECT_EQ(termAt(leader, 3), "Compacted") << "Entry 3 is gone, and so is its term.";
+  EXPECT_EQ(termAt(leader, 7), "Unavailable") << "The log does not have entry 7 yet.";
+  EXPECT_FALSE(node3.applySnapshot(*leader.snapshot()));
+  EXPECT_EQ(termAt(node3, 4), "2") << "A log without entries must also know that term.";
+}
+
+TEST_F(Repair, KnowsTheDummyEntryWhereverTheSnapshotIs) {
+  EXPECT_EQ(termAt(leader, 0), "0") << "A new storage must have the dummy entry 0/t0.";
+  snapshotAndCompact(leader, 6, 4);
+  EXPECT_EQ(termAt(leader, 2), "1") << "The last discarded entry was 2/t1.";
+  EXPECT_EQ(termAt(leader, 1), "Compacted") << "No term is known before the dummy entry.";
+  EXPECT_EQ(termAt(leader, 3), "2") << "An entry that was kept must have its own term.";
+  EXPECT_FALSE(leader.compact(4));
+  EXPECT_EQ(termAt(leader, 4), "2") << "The dummy entry must move with each compaction.";
 }
 
 using Pictures = Example;
