@@ -83,6 +83,9 @@ Index commit(const auto& voters, const auto& match) {
         isLost ? ", and can elect a leader" : ", but are no majority");
   }
   EXPECT_FALSE(isLost) << "Every majority must have a copy of a committed entry.";
+  const auto hasMore = [&](Index id) { return match(id).value_or(0) > index; };
+  EXPECT_LT(std::count_if(kFive.begin(), kFive.end(), hasMore), 3)
+      << "An entry that a majority has stored must be committed.";
   return index;
 }
 
@@ -122,15 +125,15 @@ TEST(Example, FirstResponse) {
 
 TEST(Example, FourVotes) {
   std::map<Index, std::optional<bool>> votes;
-  VoteResult result{};
   std::size_t missing = kFour.size();
   for (const Index id : {2, 1, 4, 3}) {
     votes[id] = votesFor(id, 2);
-    result = kFour.voteResult([&](Index voter) { return votes[voter]; });
+    const VoteResult result = kFour.voteResult([&](Index voter) { return votes[voter]; });
     say("node ", id, " votes ", *votes[id] ? "yes, " : "no,  ", --missing,
         " missing: ", toString(result));
+    EXPECT_EQ(toString(result), missing > 1 ? "VotePending" : "VoteLost")
+        << "The election must be open until the second no, and lost from then on.";
   }
-  EXPECT_EQ(result, VoteResult::VoteLost) << "A tie must be a loss.";
 }
 
 TEST(Example, Shrink) {
@@ -147,6 +150,43 @@ TEST(Example, Whole) {
   const MajorityConfig survivors = {2, 3, 5};
   for (const int candidate : {5, 3, 2}) campaign(candidate, survivors);
   EXPECT_EQ(voters.committedIndex(acked), 4) << "An empty half must change nothing.";
+}
+
+// What "Repair it" requires besides the runs.
+TEST(Repair, FindsTheHighestIndexThatAMajorityHasReached) {
+  const std::pair<std::vector<Index>, Index> cases[] = {
+      {{4, 6, 6}, 6},       {{1, 5, 9}, 5},       {{7}, 7},
+      {{3, 8}, 3},          {{4, 6, 7, 9}, 6},    {{0, 0, 6, 6}, 0},
+      {{2, 2, 5, 7, 8}, 5}, {{0, 0, 0, 3, 8}, 0}, {{1, 2, 3, 5, 8, 9}, 3}};
+  for (auto [match, expected] : cases) {
+    do {
+      std::string indexes;
+      for (const Index index : match) indexes += text(" ", index);
+      std::vector<Index> scratch = match;
+      ASSERT_EQ(heldByMajority(scratch), expected)
+          << "For the match indexes" << indexes << ", the highest index that more than "
+          << "half of the voters have reached is " << expected << ".";
+    } while (std::next_permutation(match.begin(), match.end()));
+  }
+}
+
+TEST(Repair, DecidesAnElectionAsSoonAsPossible) {
+  for (std::size_t voters = 1; voters <= 6; ++voters) {
+    for (std::size_t yes = 0; yes <= voters; ++yes) {
+      for (std::size_t no = 0; yes + no <= voters; ++no) {
+        const bool isWon = 2 * yes > voters, isLost = 2 * no >= voters;
+        ASSERT_EQ(toString(raft::quorum::voteResult(voters, yes, voters - yes - no)),
+                  isWon    ? "VoteWon"
+                  : isLost ? "VoteLost"
+                           : "VotePending")
+            << "With " << yes << " yes and " << no << " no of " << voters
+            << " possible votes, the candidate "
+            << (isWon    ? "has won."
+                : isLost ? "cannot win any more."
+                         : "can still win.");
+      }
+    }
+  }
 }
 
 TEST(Majorities, Pictures) {
