@@ -253,6 +253,7 @@ TEST_F(Example, Silence) {
   runUntil(40);
   sayLeaders();
   EXPECT_EQ(leaderCount(), 1) << "Three connected nodes must elect a leader.";
+  EXPECT_EQ((*this)[3].term(), 5) << "The first election must already have a winner.";
 }
 
 TEST_F(Example, LateVote) {
@@ -263,6 +264,7 @@ TEST_F(Example, LateVote) {
   say("node 1 receives the delayed vote of term ", deliver(delayed).term);
   sayLeaders();
   EXPECT_EQ(leaderCount(), 1) << "A vote must count only in its own term.";
+  EXPECT_TRUE(leads(2)) << "Node 2 has two votes of term 6, so it must lead.";
   if (!leads(1)) return;
 
   const auto lane = [&](NodeId id, double won, const std::string& look) {
@@ -320,6 +322,7 @@ TEST_F(Example, Crash) {
   deliver(askNode3(2));
   sayLeaders();
   EXPECT_EQ(leaderCount(), 1) << "A vote must be on the disk before it is sent.";
+  EXPECT_TRUE(leads(1)) << "Node 1 has received node 3's vote, so it must lead.";
 }
 
 TEST_F(Example, Whole) {
@@ -331,6 +334,116 @@ TEST_F(Example, Whole) {
   sayLeaders();
   EXPECT_EQ(leaderCount(), 1) << "The survivors must replace a crashed leader.";
   EXPECT_EQ((*this)[1].term(), 6) << "Heartbeats must prevent further elections.";
+}
+
+// What "Repair it" requires besides the runs. Each log ends with 3/t4.
+struct Repair : Example {
+  // Returns whether node 3 grants a request of term 6.
+  bool grants(NodeId candidate, raft::EntryId last) {
+    network.clear();
+    deliver({.type = MsgVote,
+             .to = 3,
+             .from = candidate,
+             .term = 6,
+             .logTerm = last.term,
+             .index = last.index});
+    const bool isAnswered = network.size() == 1 && network[0].type == MsgVoteResp &&
+                            network[0].to == candidate && network[0].term == 6;
+    EXPECT_TRUE(isAnswered) << "A vote request must get one response, in its own term.";
+    return isAnswered && !network[0].reject;
+  }
+};
+
+TEST_F(Repair, CampaignsWhenTheTimerReachesTheDrawnTimeout) {
+  for (const int ticks : {10, 19, 13}) {
+    const raft::Term term = (*this)[1].term();
+    (*this)[1].setRandomizedElectionTimeout(ticks);
+    for (int i = 1; i < ticks; ++i) (*this)[1].tick();
+    ASSERT_EQ((*this)[1].term(), term)
+        << "A node that has drawn " << ticks << " ticks must not campaign earlier.";
+    (*this)[1].tick();
+    ASSERT_EQ((*this)[1].term(), term + 1)
+        << "A node must campaign when its timer reaches the " << ticks
+        << " ticks that it drew.";
+  }
+}
+
+TEST_F(Repair, HandlesAMessageWithoutATerm) {
+  local(1, MsgHup);
+  EXPECT_EQ(roleOf((*this)[1]), "candidate")
+      << "MsgHup has term 0, which means no term, so it must be handled.";
+}
+
+TEST_F(Repair, AdoptsAHigherTermAndHandlesTheMessage) {
+  EXPECT_TRUE(grants(1, {.term = 4, .index = 3}))
+      << "A voter must enter the request's term, without a known leader, and then vote.";
+  EXPECT_FALSE(grants(2, {.term = 4, .index = 3}))
+      << "A message of the current term must not erase the vote.";
+  local(1, MsgHup);
+  deliver({.type = MsgVoteResp, .to = 1, .from = 2, .term = 5});
+  EXPECT_TRUE(leads(1)) << "A vote of the current term must count.";
+  deliver({.type = MsgHeartbeatResp, .to = 1, .from = 3, .term = 6});
+  EXPECT_EQ(text(roleOf((*this)[1]), " t", (*this)[1].term()), "follower t6")
+      << "Any message of a higher term must make even a leader a follower.";
+}
+
+TEST_F(Repair, IgnoresEveryMessageOfALowerTerm) {
+  local(1, MsgHup);
+  deliver({.type = MsgHeartbeat, .to = 1, .from = 3, .term = 4});
+  EXPECT_EQ(text(roleOf((*this)[1]), " t", (*this)[1].term()), "candidate t5")
+      << "A heartbeat of an earlier term must not end a campaign.";
+  deliver({.type = MsgHeartbeat, .to = 2, .from = 1, .term = 3});
+  EXPECT_EQ((*this)[2].lead(), 3)
+      << "A follower must ignore the leader of an earlier term.";
+}
+
+TEST_F(Repair, VotesOnlyForALogThatIsUpToDate) {
+  const std::pair<raft::EntryId, bool> cases[] = {{{.term = 4, .index = 3}, true},
+                                                  {{.term = 4, .index = 4}, true},
+                                                  {{.term = 5, .index = 2}, true},
+                                                  {{.term = 4, .index = 2}, false},
+                                                  {{.term = 3, .index = 9}, false}};
+  for (const auto& [last, isUpToDate] : cases) {
+    start();
+    EXPECT_EQ(grants(1, last), isUpToDate)
+        << "A voter whose log ends with 3/t4 must "
+        << (isUpToDate ? "vote for" : "reject") << " a candidate whose log ends with "
+        << entryId(last.index, last.term) << ".";
+    EXPECT_EQ((*this)[3].vote(), isUpToDate ? 1 : raft::kNone)
+        << "The voter must record a vote if it grants the request, and only then.";
+  }
+}
+
+TEST_F(Repair, VotesOncePerTerm) {
+  grants(1, {.term = 4, .index = 3});
+  EXPECT_FALSE(grants(2, {.term = 5, .index = 9}))
+      << "A second candidate must be rejected, however good its log is.";
+  EXPECT_EQ((*this)[3].vote(), 1) << "A rejection must not change the recorded vote.";
+}
+
+TEST_F(Repair, HoldsBackPromisesAndNothingElse) {
+  raft::Raft& node = (*this)[1];
+  const std::pair<Message, bool> cases[] = {
+      {{.type = MsgVoteResp, .to = 2, .term = 4}, true},
+      {{.type = MsgVoteResp, .to = 1, .term = 4}, true},
+      {{.type = MsgVoteResp, .to = 2, .term = 4, .reject = true}, true},
+      {{.type = MsgAppResp, .to = 2}, true},
+      {{.type = MsgVote, .to = 2, .term = 4}, false},
+      {{.type = MsgHeartbeat, .to = 2}, false},
+      {{.type = MsgProp, .to = 2}, false}};
+  for (const auto& [m, waits] : cases) {
+    node.send(m);
+    const auto now = std::exchange(node.msgs(), {});
+    const auto later = std::exchange(node.msgsAfterAppend(), {});
+    ASSERT_TRUE(later.size() == waits && now.size() == !waits)
+        << "Every " << name(m.type) << " must be queued once, and "
+        << (waits ? "wait for the disk, because it is a promise."
+                  : "need not wait for the disk.");
+    const Message& sent = waits ? later[0] : now[0];
+    EXPECT_EQ(sent.from, 1) << "A message in either queue must name its sender.";
+    EXPECT_EQ(sent.term, m.type == MsgProp ? 0 : 4)
+        << "Every message but a proposal must carry the term.";
+  }
 }
 
 }  // namespace
