@@ -45,6 +45,7 @@ Row lost(const Message& m) {
 
 struct Replication : testing::Test, Cluster<> {
   Story story{1, 12};
+  int window = 3;
 
   const raft::tracker::Progress& of(NodeId id) {
     return (*this)[1].tracker().progress.at(id);
@@ -68,7 +69,7 @@ struct Replication : testing::Test, Cluster<> {
     std::vector<raft::Term> log(5, 1);
     log.resize(3 + conflicts, 3);
     raft::Config config{.id = 1};
-    config.maxInflightMsgs = 3;
+    config.maxInflightMsgs = window;
     config.maxSizePerMsg = maxSizePerMsg;
     add(config, {1, 2, 3}, log, {.term = 3, .commit = 8});
     add({.id = 2}, {1, 2, 3}, {1, 1, 1}, {.term = 1, .commit = 3});
@@ -287,13 +288,16 @@ struct Example : Replication {
 };
 
 TEST_F(Example, Burst) {
+  window = 512;  // the first step has no flow control
   electAndPropose(4);
   for (const Message& m : takeAll(1, 3)) say(described(m));
   electAndPropose(100);
   std::size_t sent = 0;
-  for (const Message& m : takeAll(1, 3)) sent += m.entries.size();
+  for (const Message& m : takeAll(1, 3)) sent += deliver(m).entries.size();
   say("with 100 writes: ", sent, " entries sent");
   EXPECT_LE(sent, 100) << "The leader must not resend entries that are still in flight.";
+  EXPECT_EQ((*this)[3].raftLog().lastIndex(), 108)
+      << "Every write must reach node 3 without waiting for a response.";
 }
 
 TEST_F(Example, NoResponse) {
@@ -305,8 +309,8 @@ TEST_F(Example, NoResponse) {
   int rejected = 0;
   for (const Message& m : takeAll(2, 1)) rejected += m.reject;
   say("messages waiting for node 2: ", probes.size(), ", of which it rejects ", rejected);
-  EXPECT_TRUE(probes.size() == 1 && waiting <= 3)
-      << "The leader must send one probe, or at most one window of messages.";
+  EXPECT_EQ(probes.size(), 1) << "The leader must send node 2 one probe, and then pause.";
+  EXPECT_EQ(waiting, 3) << "The leader must fill node 3's window, and then pause.";
 }
 
 TEST_F(Example, Heartbeat) {
@@ -336,6 +340,8 @@ TEST_F(Example, Search) {
   settle({2});
   heartbeat();
   exchange(2);
+  EXPECT_EQ(raft::test::terms((*this)[2]), raft::test::terms((*this)[1]))
+      << "The search must end with the leader's log on node 2.";
   elect(1000, 1);  // one entry per message keeps a slow search cheap
   heartbeat();
   const int rejections = exchange(2, false);
@@ -355,6 +361,103 @@ TEST_F(Example, Whole) {
     EXPECT_EQ(raft::test::terms((*this)[follower]), raft::test::terms((*this)[1]))
         << "Each follower must end with the leader's log.";
   }
+}
+
+// What "Repair it" requires besides the runs.
+struct Repair : Example {
+  using Progress = raft::tracker::Progress;
+
+  Message heartbeatTo(NodeId follower) {
+    network.clear();
+    (*this)[1].sendHeartbeat(follower, "read 7");
+    write(1);
+    return take(1, follower);
+  }
+};
+
+TEST_F(Repair, SendsEachEntryOnce) {
+  electAndPropose(0);
+  step({.type = MsgProp, .to = 1, .from = 1, .entries = raftpb::Entries(3)});
+  propose(1);
+  write(1);
+  const std::vector<Message> sent = takeAll(1, 3);
+  ASSERT_EQ(sent.size(), 2) << "Each of the two proposals must be sent at once.";
+  EXPECT_EQ(described(sent[0]), "to node 3: after 8/t3, entries 9-11")
+      << "A message must name the entry just before its first entry.";
+  EXPECT_EQ(described(sent[1]), "to node 3: after 11/t4, entry 12")
+      << "The next message must continue after all three entries.";
+  EXPECT_EQ(sent[1].commit, 8) << "A message must still carry the commit index.";
+  EXPECT_EQ(of(3).match(), 8) << "Sending must not raise match, which is a fact.";
+}
+
+TEST_F(Repair, PausesAfterAProbeWithEntries) {
+  Progress pr(9, raft::tracker::Inflights(3), false);
+  pr.sentEntries(0, 0);
+  EXPECT_FALSE(pr.isPaused()) << "A probe without entries must not pause the leader.";
+  pr.sentEntries(2, 20);
+  EXPECT_TRUE(pr.isPaused()) << "A probe with entries must pause the leader.";
+  EXPECT_EQ(pr.next(), 9) << "A probe only tests a guess, so next must stay.";
+}
+
+TEST_F(Repair, PipelinesUntilTheWindowIsFull) {
+  Progress pr(9, raft::tracker::Inflights(2), false);
+  pr.maybeUpdate(8);
+  pr.becomeReplicate();
+  pr.sentEntries(0, 0);
+  ASSERT_EQ(pr.inflights().count(), 0)
+      << "An empty message takes no place in the window.";
+  pr.sentEntries(3, 30);
+  EXPECT_EQ(pr.next(), 12) << "After entries 9 to 11 are sent, next must be 12.";
+  EXPECT_FALSE(pr.isPaused()) << "The window has room, so the leader must not pause.";
+  pr.sentEntries(2, 20);
+  EXPECT_TRUE(pr.isPaused())
+      << "The message that fills the window must pause the leader.";
+  pr.freeInflights(10);
+  EXPECT_EQ(pr.inflights().count(), 2)
+      << "The window must hold each message's last index.";
+  pr.freeInflights(11);
+  EXPECT_EQ(pr.inflights().count(), 1) << "Acknowledging 11 must free the first message.";
+}
+
+TEST_F(Repair, AnnouncesWhatIsCommittedAndMatches) {
+  electAndPropose(4);
+  settle({2});
+  const Message beat = heartbeatTo(3);
+  EXPECT_EQ(beat.commit, 8)
+      << "Node 3 matches up to 12, so it must learn the commit index, 8.";
+  EXPECT_EQ(beat.context.view(), "read 7") << "A heartbeat must still carry its context.";
+  EXPECT_EQ(heartbeatTo(2).commit, 0) << "Nothing in node 2's log is known to match.";
+  deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 4, .index = 5});
+  EXPECT_EQ(heartbeatTo(2).commit, 5)
+      << "A follower that has acknowledged 5 must commit up to 5, whatever is in flight.";
+  EXPECT_TRUE(of(2).canBumpCommit(6)) << "sentCommit must note the index that was sent.";
+}
+
+TEST_F(Repair, ProbesTheLastEntryThatCanStillMatch) {
+  electAndPropose(1);
+  for (const Index probe : {5, 3}) {
+    const Message rejection = roundTrip(1, 2);
+    ASSERT_EQ(of(2).next() - 1, probe)
+        << "After the hint " << entryId(rejection.rejectHint, rejection.logTerm)
+        << ", the last entry that can still match is entry " << probe << ".";
+    deliver(rejection);
+    const std::vector<Message> sent = takeAll(1, 2);
+    ASSERT_TRUE(sent.size() == 1 && sent[0].index == probe)
+        << "A rejection must cause one new probe, and a stale rejection none.";
+    network = sent;
+  }
+}
+
+TEST_F(Repair, ProbesAgainAfterALostMessage) {
+  electAndPropose(3);
+  take(1, 3);
+  const Message rejection = roundTrip(1, 3);
+  EXPECT_EQ(toString(of(3)), "StateProbe match=8 next=9 paused")
+      << "A rejection must end the pipelining, and cause a probe at match.";
+  exchange(3, false);
+  deliver(rejection);
+  EXPECT_EQ(toString(of(3)), "StateReplicate match=11 next=12")
+      << "A stale rejection must not interrupt the pipelining.";
 }
 
 }  // namespace
