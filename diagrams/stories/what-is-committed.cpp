@@ -56,14 +56,14 @@ struct WhatIsCommitted : testing::Test, Cluster<> {
   }
 
   // Node 1 wins term 4 while node 3 is partitioned, and finds the end of node 2's log.
-  void elect() {
+  void elect(raft::Term oldTerm = 2) {
     nodes.clear();
     network.clear();
     raft::Config config{.id = 1};
     config.maxSizePerMsg = 1;
     config.maxInflightMsgs = 1;
     const raft::HardState saved{.term = 3, .commit = 6};
-    add(config, {1, 2, 3}, {1, 1, 1, 1, 1, 1, 2}, saved);
+    add(config, {1, 2, 3}, {1, 1, 1, 1, 1, 1, oldTerm}, saved);
     add({.id = 2}, {1, 2, 3}, {1, 1, 1, 1, 1, 1}, saved);
     add({.id = 3}, {1, 2, 3}, {1, 1, 1, 1, 1, 1, 3}, saved);
     local(1, MsgHup);
@@ -190,7 +190,8 @@ TEST_F(Example, OldEntry) {
   const bool early = hasCommitted(1, 7);
   EXPECT_FALSE(early) << "Counting replicas must not commit an entry of an earlier term.";
   electWithout(1, 3);
-  EXPECT_TRUE(hasCommitted(3, 7));
+  EXPECT_TRUE(hasCommitted(3, 7) && entry(2, 7) == "7/t3")
+      << "The next leader must commit its own entry 7, and replace node 2's.";
   if (!early) return;
   Row failed = node(1);
   failed.state = "down";
@@ -226,7 +227,8 @@ TEST_F(Example, PowerCut) {
   nodes.try_emplace(1, raft::Config{.id = 1}, disk);
   say("node 1 restarts, and its log ends at ", (*this)[1].raftLog().lastIndex());
   electWithout(2, 3);
-  EXPECT_TRUE(hasCommitted(3, 9));
+  EXPECT_TRUE(hasCommitted(3, 9) && entry(1, 9) == "9/t5")
+      << "Nodes 1 and 3 are a majority, so they must commit the next leader's entry 9.";
 }
 
 TEST_F(Example, LateFollower) {
@@ -238,25 +240,81 @@ TEST_F(Example, LateFollower) {
   report("all messages delivered");
   EXPECT_TRUE(hasCommitted(3, 9))
       << "A follower that missed the broadcast must be notified.";
+  EXPECT_EQ(committed(2), 9) << "The broadcast must notify node 2 of the commit.";
 }
 
 TEST_F(Example, Whole) {
   elect();
   roundTrip(1, 2);
   report("node 2 stores " + entry(2, 7));
+  EXPECT_EQ(committed(1), 6) << "An entry of an earlier term must not be committed yet.";
   roundTrip(1, 2);
   report("node 2 stores " + entry(2, 8));
+  EXPECT_EQ(committed(1), 8) << "The no-op entry is on a majority, so it is committed.";
   catchUp();
   report("node 3 catches up");
   proposeWithSlowDisk();
   report("node 2 stores " + entry(2, 9));
+  EXPECT_EQ(committed(1), 8) << "The leader's copy must not count before it is on disk.";
   write(1);
   report("node 1 stores " + entry(1, 9));
+  EXPECT_EQ(committed(1), 9) << "The leader's copy must count once it is on disk.";
   settle({1});
-  EXPECT_FALSE(hasCommitted(2, 9));
+  EXPECT_FALSE(hasCommitted(2, 9)) << "No message has told node 2 of the commit.";
   electWithout(1, 2);
   EXPECT_TRUE(hasCommitted(2, 9) && hasCommitted(3, 9) && entry(3, 9) == "9/t4")
       << "A committed entry must outlive its leader.";
+}
+
+// What "Repair it" requires besides the runs.
+using Repair = Example;
+
+TEST_F(Repair, CommitsAnEntryOfTheLeadersTerm) {
+  elect(3);
+  roundTrip(1, 2);
+  EXPECT_EQ(committed(1), 6) << "Entry 7/t3 is not from term 4, so it must not count.";
+  propose(1);
+  write(1);
+  roundTrip(1, 2);
+  ASSERT_EQ(committed(1), 8)
+      << "A majority has entry 8/t4, but not entry 9, so the commit index must be 8.";
+}
+
+TEST_F(Repair, AnnouncesOnlyANewCommitIndex) {
+  elect();
+  catchUp();
+  proposeWithSlowDisk();
+  ASSERT_EQ((*this)[1].msgs().size(), 0)
+      << "Node 2's acknowledgement commits nothing, so there is nothing to announce.";
+  write(1);
+  settle({3});
+  EXPECT_EQ(committed(2), 9) << "The leader must commit entry 9, and notify node 2.";
+}
+
+TEST_F(Repair, CountsTheLeadersCopyAfterTheWrite) {
+  elect();
+  catchUp();
+  step({.type = MsgProp, .to = 1, .from = 1, .entries = raftpb::Entries(2)});
+  EXPECT_EQ(entry(1, 10), "10/t4") << "The two proposed entries must be appended.";
+  for (const Message& m : std::exchange((*this)[1].msgs(), {})) step(m);
+  EXPECT_EQ(of(1).match(), 8) << "The leader's copy must not count before the write.";
+  write(1);
+  ASSERT_EQ(of(1).match(), 10) << "After the write, the leader must count both entries.";
+  write(2);
+  deliver(2, 1);
+  EXPECT_EQ(committed(1), 9) << "The leader and node 2 are a majority for entry 9.";
+}
+
+TEST_F(Repair, NotifiesOnlyTheLateFollower) {
+  elect();
+  catchUp();
+  proposeWithSlowDisk();
+  write(1);
+  deliver(1, 2);
+  roundTrip(1, 3);
+  for (const Message& m : network) {
+    EXPECT_NE(m.to, 2) << "Node 2 knows the commit index, so it needs no second message.";
+  }
 }
 
 }  // namespace
