@@ -367,6 +367,8 @@ TEST_F(Example, EntriesFirst) {
   settle();
   say("node 2 restarts, and learns commit index ", log(2).committed());
   EXPECT_EQ(log(2).committed(), 12) << "The node must catch up after its restart.";
+  EXPECT_EQ(node(2).storage->lastIndex(), 12)
+      << "The committed entry must be on its disk.";
 }
 
 TEST_F(Example, DuringWrite) {
@@ -384,6 +386,8 @@ TEST_F(Example, DuringWrite) {
   say("node 1 commits entry ", log(1).committed(), ", which is on ", copies,
       " of 3 disks");
   EXPECT_EQ(copies, 2) << "A committed entry must be on the disks of a quorum.";
+  EXPECT_EQ(log(1).committed(), 13) << "Two nodes have acknowledged entry 13.";
+  EXPECT_EQ(log(2).unstable().offset(), 14) << "A written entry must be released.";
   const bool isLost = second.entries.empty();
   if (!isLost) return;
   drawLanes("race",
@@ -428,6 +432,30 @@ TEST_F(Example, PowerCuts) {
         survives ? "survives" : "is lost");
     EXPECT_TRUE(survives || !isConfirmed) << "A confirmed write must survive.";
   }
+}
+
+// What "Repair it" requires besides the run.
+using Repair = Example;
+
+TEST_F(Repair, DeliversWhatTheAcceptSaved) {
+  add({.id = 1}, {1});
+  step({.type = MsgHup, .to = 1, .from = 1});
+  node(1).process();
+  ASSERT_EQ(roleOf(node(1).raft), "leader")
+      << "The advance must step the node's own vote.";
+  const Ready rd = node(1).raw.ready();
+  propose(1);
+  node(1).save(rd);
+  node(1).raw.advance(rd);
+  EXPECT_EQ(log(1).unstable().offset(), 2) << "The advance must release entry 1, but not "
+                                              "entry 2, which came during the write.";
+  EXPECT_EQ(log(1).committed(), 1)
+      << "The node's own acknowledgement must commit entry 1.";
+  EXPECT_EQ(stepsOnAdvanceOf(node(1).raw).size(), 0)
+      << "No saved message may be stepped twice.";
+  node(1).process();
+  EXPECT_EQ(log(1).applied(), 1)
+      << "The advance must record the Ready's entries as applied.";
 }
 
 }  // namespace
