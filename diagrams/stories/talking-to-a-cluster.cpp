@@ -33,6 +33,7 @@ struct TwoVoters {
   rafttest::Handler handle = [this](auto& directive) { return env.handle(directive); };
 
   TwoVoters() { run({"add-nodes 2 voters=(1,2) index=10"}); }
+  explicit TwoVoters(const Commands& otherCluster) { run(otherCluster); }
 
   // Returns the output of the commands.
   std::string run(const Commands& commands) {
@@ -51,6 +52,13 @@ struct TwoVoters {
   void elect() {
     vote();
     run({"deliver-msgs 1"});
+  }
+
+  // Does what the directive `stabilize` does, but ends with any `stabilizeOnce`.
+  void stabilize(const std::vector<raft::NodeId>& ids) {
+    int passes = 0;
+    while (passes < 100 && env.stabilizeOnce(ids)) ++passes;
+    EXPECT_LT(passes, 100) << "A pass in which nothing happened must end stabilize.";
   }
 
   raft::Status status(int id) { return env.node(id).raw->status(); }
@@ -73,6 +81,8 @@ struct TwoVoters {
         << "Node " << id << " must store up to " << expectedLast << ".";
     EXPECT_EQ(commit, expectedCommit)
         << "Node " << id << " must commit " << expectedCommit << ".";
+    EXPECT_FALSE(env.node(id).raw->hasReady())
+        << "Node " << id << " must have no work left.";
   }
 };
 
@@ -86,6 +96,10 @@ TEST_F(Example, LostRequest) {
     const auto vote = status(2).hardState.vote;
     say(column(command, 22), column(text(env.underWay().size()), 11),
         vote == 0 ? "none" : text("for node ", vote));
+    EXPECT_EQ(vote, 0)
+        << "Node 2 must not vote, because no directive delivers the request.";
+    EXPECT_EQ(env.underWay().size(), command == std::string("process-ready 1"))
+        << "The request must be in flight from the Ready until the drop.";
   }
   say("Node 1 is ", roleOfFirstNode());
   EXPECT_FALSE(firstNodeLeads()) << "Node 1 must not win if its request is dropped.";
@@ -93,10 +107,11 @@ TEST_F(Example, LostRequest) {
 
 TEST_F(Example, Stabilize) {
   elect();
-  run({"stabilize"});
+  stabilize({1, 2});
   say("After stabilize, ", env.underWay().size(), " messages are in flight");
   reportNode(1, 11, 11);
   reportNode(2, 11, 11);
+  EXPECT_EQ(env.underWay().size(), 0) << "No message may be left in flight.";
 }
 
 TEST(Passes, FourHaveWorkAndEachLeavesTheNetworkEmpty) {
@@ -172,6 +187,68 @@ TEST_F(Example, OwnTest) {
   EXPECT_EQ(
       rafttest::check(rafttest::parse("example", written.text), again.handle).failure, "")
       << "A second run must produce the same transcript.";
+}
+
+// What "Repair it" requires besides the runs.
+const std::string kThreeVoters = "add-nodes 3 voters=(1,2,3) index=10";
+
+TEST(Repair, KeepsEveryMessageInTheOrderOfSending) {
+  TwoVoters cluster(
+      {kThreeVoters, "campaign 1", "process-ready 1", "campaign 2", "process-ready 2"});
+  std::string links;
+  std::set<std::uint64_t> numbers;
+  for (const auto& [number, m] : cluster.env.underWay()) {
+    links += text(m.from, "->", m.to, " ");
+    numbers.insert(number);
+  }
+  ASSERT_EQ(links, "1->2 1->3 2->1 2->3 ")
+      << "All four vote requests must wait in the list, the oldest first.";
+  EXPECT_EQ(numbers.size(), 4) << "Each message needs a serial number of its own.";
+  cluster.run({"deliver-msgs 3"});
+  EXPECT_EQ(cluster.status(3).hardState.vote, 1)
+      << "A delivered request must get its vote.";
+}
+
+TEST(Repair, ContinuesAfterAPassWithOnlyADelivery) {
+  TwoVoters cluster;
+  cluster.elect();
+  cluster.run({"process-ready 1"});
+  cluster.stabilize({1, 2});
+  EXPECT_EQ(cluster.status(2).hardState.commit, 11)
+      << "A delivery can create a Ready, so another pass must follow.";
+}
+
+TEST(Repair, ContinuesAfterAPassWithOnlyAReady) {
+  TwoVoters cluster({"add-nodes 1 voters=(1) index=10", "campaign 1"});
+  cluster.stabilize({1});
+  EXPECT_EQ(cluster.status(1).hardState.commit, 11)
+      << "One Ready can create the next, so another pass must follow.";
+}
+
+TEST(Repair, EndsAlthoughANodeIsLeftOutOrDown) {
+  TwoVoters cluster({kThreeVoters, "campaign 1"});
+  cluster.stabilize({1, 2});
+  EXPECT_EQ(cluster.status(2).hardState.commit, 11)
+      << "Nodes 1 and 2 must finish their work.";
+  EXPECT_EQ(cluster.status(3).hardState.term, 0)
+      << "A node outside ids must receive nothing.";
+  cluster.run({"crash 3"});
+  cluster.stabilize({1, 2, 3});
+}
+
+TEST(Repair, SendsAppendsWhileEntriesRemain) {
+  TwoVoters cluster;
+  cluster.env.node(1).config.maxSizePerMsg = 1;
+  cluster.run({"crash 1", "restart 1"});
+  cluster.elect();
+  cluster.run({"propose 1 a", "propose 1 b", "propose 1 c", "propose 1 d",
+               "process-ready 1", "deliver-msgs 2", "process-ready 2", "deliver-msgs 1",
+               "process-ready 1"});
+  std::string sizes;
+  for (const auto& each : cluster.env.underWay())
+    sizes += text(each.message.entries.size());
+  EXPECT_EQ(sizes, "1111")
+      << "Four entries remain and one fits into a message, so four appends must follow.";
 }
 
 }  // namespace
