@@ -38,8 +38,8 @@ std::string letters(const std::string& bytes) {
 }
 
 std::string stateOn(MemoryDisk& disk) {
-  const fs::FilePtr file = *disk.open("state");
-  return letters(*file->read(0, *file->size()));
+  const auto file = disk.open("state");
+  return file ? letters(*(*file)->read(0, *(*file)->size())) : "(missing)";
 }
 
 std::string joined(const Contents& contents) {
@@ -83,11 +83,14 @@ TEST(Pictures, Written) {
 
 TEST(Example, Replace) {
   MemoryDisk disk = withOldFile();
-  const Contents during = cutPowerDuring(
-      disk, [&] { EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b'))); });
+  const Contents during = cutPowerDuring(disk, [&] {
+    EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b')))
+        << "the call must succeed on a healthy disk";
+  });
   say("power cut during the call:");
   say("  ", joined(during));
   EXPECT_EQ(during, (Contents{"aaa", "bbb"})) << "the file must be all old or all new";
+  EXPECT_EQ(stateOn(disk), "bbb") << "the program must read the new content";
 }
 
 TEST(Example, Returned) {
@@ -118,6 +121,8 @@ TEST(Example, FailedSync) {
     for (const char* which : {"first sync:        ", "second sync:       "}) {
       const base::Error error = file->sync();
       say(which, error ? "I/O error" : "success");
+      EXPECT_EQ(bool(error), which[0] == 'f')
+          << "only the first sync reports the failure";
     }
   }
   say("the program reads: ", stateOn(disk));
@@ -146,6 +151,44 @@ TEST(Example, WholeStory) {
   EXPECT_FALSE(fs::replaceFile(disk, "state", threeSectors('b')));
   say("after a reboot and a second call: ", joined(repeated));
   EXPECT_EQ(repeated, Contents{"bbb"}) << "a call must succeed on every crash state";
+  MemoryDisk again = withOldFile();
+  const auto replace = [&] {
+    EXPECT_FALSE(fs::replaceFile(again, "state", threeSectors('b')));
+  };
+  EXPECT_EQ(cutPowerDuring(again, replace), (Contents{"aaa", "bbb"}))
+      << "the file must be all old or all new";
+}
+
+// What "Repair it" requires besides the runs.
+TEST(Repair, KeepsTheOldFileIfTheSyncFails) {
+  MemoryDisk disk = withOldFile();
+  disk.failNextSync();
+  EXPECT_TRUE(fs::replaceFile(disk, "state", threeSectors('b')))
+      << "a failed sync must be reported to the caller";
+  EXPECT_EQ(afterPowerCut(disk), Contents{"aaa"})
+      << "a file whose sync has failed must not get the name";
+}
+
+// A disk on which every sync of the directory fails.
+struct FailingDirectory : fs::Directory {
+  MemoryDisk disk = withOldFile();
+
+  base::Result<std::vector<std::string>> names() const override { return disk.names(); }
+  base::Result<fs::FilePtr> open(const std::string& n) override { return disk.open(n); }
+  base::Result<fs::FilePtr> create(const std::string& n) override {
+    return disk.create(n);
+  }
+  base::Error remove(const std::string& n) override { return disk.remove(n); }
+  base::Error rename(const std::string& from, const std::string& to) override {
+    return disk.rename(from, to);
+  }
+  base::Error sync() override { return make_error_code(std::errc::io_error); }
+};
+
+TEST(Repair, ReportsNoSuccessUnlessTheNameIsDurable) {
+  FailingDirectory directory;
+  EXPECT_TRUE(fs::replaceFile(directory, "state", threeSectors('b')))
+      << "the call must not report success unless the directory's sync has succeeded";
 }
 
 }  // namespace
