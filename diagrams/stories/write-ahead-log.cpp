@@ -245,6 +245,8 @@ TEST(Example, Segments) {
     say(line);
   }
   EXPECT_EQ(names.back(), wal::nameOf({1, 7})) << "entry 7 starts the second segment";
+  EXPECT_EQ(restart(disk), "log [1/t1 2/t1 3/t2 4/t2 5/t2 6/t2 7/t2]")
+      << "the two segments must hold the whole log";
 }
 
 TEST(Example, WholeStory) {
@@ -265,6 +267,91 @@ TEST(Example, WholeStory) {
   const Counts outcomes = restartAll("after the new leader's entries", disks);
   EXPECT_EQ(outcomes, (Counts{{"log [1/t1 2/t1 3/t2 4/t2 5/t2 6/t2 7/t2]", 32}}))
       << "every disk must end with the new leader's log";
+}
+
+// What "Repair it" requires besides the runs.
+struct Repair : testing::Test {
+  wal::Encoder encoder;
+
+  std::string frame(const std::string& data,
+                    wal::RecordType type = wal::RecordType::EntryType) {
+    encoder.encode(type, data);
+    return encoder.take();
+  }
+
+  // Decodes a last segment. Returns the size of each record's data, and how decoding
+  // ends.
+  static std::string decoded(const std::string& frames) {
+    wal::Decoder decoder;
+    decoder.open(frames + std::string(2 * fs::kSector, '\0'), true);
+    std::string sizes;
+    for (int i = 0; i < 10; ++i) {
+      const auto record = decoder.decode();
+      if (!record)
+        return sizes +
+               (record.error() == base::Errc::UnexpectedEof ? "torn" : "corrupted");
+      if (!*record) return sizes + "end";
+      sizes += text((*record)->data.size(), " ");
+    }
+    return sizes;
+  }
+};
+
+TEST_F(Repair, AcceptsIntactRecords) {
+  std::string frames = frame("abc");
+  frames += frame(std::string(1200, '\0'));
+  frames += frame("de");
+  EXPECT_EQ(decoded(frames), "3 1200 2 end")
+      << "every intact record must be accepted, and continue the running checksum";
+  frames = frame("", wal::RecordType::CrcType);
+  EXPECT_EQ(decoded(frames + frame("f")), "0 1 end")
+      << "a later segment must continue from the checksum in its CrcType record";
+}
+
+TEST_F(Repair, RejectsAWrongChecksum) {
+  const std::string first = frame("abc"), second = frame("de"), third = frame("f");
+  std::string changed = second;
+  changed[changed.rfind("de")] = 'x';
+  EXPECT_TRUE(
+      std::set<std::string>({"3 torn", "3 corrupted"}).contains(decoded(first + changed)))
+      << "a record whose data has changed must cause an error";
+  EXPECT_TRUE(
+      std::set<std::string>({"3 torn", "3 corrupted"}).contains(decoded(first + third)))
+      << "a record whose predecessor is missing must cause an error";
+}
+
+TEST_F(Repair, ReportsATornRecordAsUnfinished) {
+  std::string torn = frame(std::string(498, 'a'));
+  ASSERT_EQ(torn.size(), fs::kSector + 8);
+  torn.resize(fs::kSector);
+  EXPECT_EQ(decoded(torn), "torn")
+      << "a record whose last eight bytes were never written must cause UnexpectedEof";
+  EXPECT_EQ(decoded(torn.substr(0, 8)), "torn")
+      << "a record of zeros does not parse, and must cause UnexpectedEof too";
+}
+
+TEST_F(Repair, StopsAtARecordWithoutAPieceOfZeros) {
+  const std::string intact = frame("abcdefgh");
+  for (const std::size_t at : {intact.find("abc"), intact.find("abc") - 1}) {
+    std::string flipped = intact;
+    flipped[at] ^= 0x10;
+    EXPECT_EQ(decoded(flipped), "corrupted")
+        << "a flipped bit must not look like a torn write, even if the record does not "
+           "parse";
+  }
+}
+
+TEST_F(Repair, LeavesOnlyZerosAfterTheLastValidRecord) {
+  MemoryDisk disk = without({0});
+  std::string expected = bytesOf(disk).substr(0, kEntry3Begin);
+  expected.resize(kSegmentBytes);
+  restart(disk);
+  ASSERT_EQ(bytesOf(disk).size(), kSegmentBytes) << "the segment must keep its size";
+  ASSERT_TRUE(bytesOf(disk) == expected)
+      << "the valid records must stay, and every byte after them must be zero";
+  bool isDurable = true;
+  disk.powerCuts([&](MemoryDisk& after) { isDurable &= bytesOf(after) == expected; });
+  EXPECT_TRUE(isDurable) << "a power cut must not bring the old bytes back";
 }
 
 }  // namespace
