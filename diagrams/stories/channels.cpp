@@ -32,7 +32,9 @@ TEST(Example, Reply) {
   const auto writes = Channel<std::string>::make();
   const Thread sender("sender of x=1", [=] { writes.send("x=1"); });
   Thread("loop", [=] {
-    say("The event loop takes ", writes.recv().value_or("nothing"), " and replies");
+    const std::string write = writes.recv().value_or("nothing");
+    say("The event loop takes ", write, " and replies");
+    EXPECT_EQ(write, "x=1") << "The event loop must receive the sender's value.";
     writes.send("x=1 is done");
   });
   report(sender);
@@ -43,6 +45,8 @@ TEST(Example, Backlog) {
   for (const char* write : {"x=1", "x=2"}) {
     const Thread sender("sender", [=] { writes.send(write); });
     say("send(", write, sender.isBlocked() ? ") parks" : ") returns");
+    EXPECT_EQ(sender.isBlocked(), write == std::string("x=2"))
+        << "A send must park if the buffer is full, and only then.";
   }
   const std::string first = receive(writes), last = receive(writes);
   say("Final state: ", last);
@@ -80,6 +84,13 @@ TEST(Example, Shutdown) {
   report({"thread that came after the close", [=] { done.recv(); }});
 }
 
+std::string handled;
+
+void handle(const std::string& write) {
+  say("The event loop receives ", write);
+  handled += write + " ";
+}
+
 TEST(Example, ThreeWrites) {
   const auto writes = Channel<std::string>::make(1);
   const auto done = Channel<Unit>::make();
@@ -87,7 +98,7 @@ TEST(Example, ThreeWrites) {
     Thread("sender", [=] { writes.send(write); });
   }
   Thread("event loop", [=] {
-    while (const auto write = writes.recv()) say("The event loop receives ", *write);
+    while (const auto write = writes.recv()) handle(*write);
     say("The event loop exits");
     done.close();
   });
@@ -95,6 +106,7 @@ TEST(Example, ThreeWrites) {
   writes.close();
   report(owner);
   EXPECT_EQ(writes.size(), 0U) << "The event loop must take every write.";
+  EXPECT_EQ(handled, "x=1 x=2 x=3 ") << "Each write must arrive once, and in order.";
 }
 
 }  // namespace

@@ -275,7 +275,9 @@ TEST_F(Example, ThreeEndings) {
   allSucceed();
   say("A leader whose disk has stalled");
   start(100, put);
-  say("  the event loop takes ", takeProposals(), " proposals");
+  const int taken = takeProposals();
+  say("  the event loop takes ", taken, " proposals");
+  EXPECT_EQ(taken, 100) << "Every Put must offer its proposal once.";
   runUntil(7);
   report("context deadline exceeded");
   reportLeftovers();

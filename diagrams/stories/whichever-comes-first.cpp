@@ -53,12 +53,20 @@ struct Example : testing::Test {
   const Channel<std::string> propc = Channel<std::string>::make(),
                              recvc = Channel<std::string>::make();
   const Channel<Unit> stop = Channel<Unit>::make(), done = Channel<Unit>::make();
-  std::atomic<int> handled = 0;
+  Channel<std::string> inputs =
+      Channel<std::string>::make(8);  // what the loop has handled
   std::atomic<pthread_t> newestThread;
 
   void handle(const std::string& input) {
     say("The event loop handles ", input);
-    ++handled;
+    inputs.send(input);
+  }
+
+  void expectHandled(const std::string& expected) {
+    settle();
+    std::string all;
+    while (inputs.size() > 0) all += text(all.empty() ? "" : " ", *inputs.recv());
+    EXPECT_EQ(all, expected) << "The event loop must handle each sent value once.";
   }
 
   void eventLoop() {
@@ -89,10 +97,15 @@ struct Example : testing::Test {
             }};
   }
 
-  void reportWaiters(const std::string& when) {
+  void reportWaiters(const std::string& when, std::size_t expected = 1) {
     settle();
     say(when, ": propc ", propc.waitingReceivers(), ", recvc ", recvc.waitingReceivers(),
         ", stop ", stop.waitingReceivers());
+    for (const auto count :
+         {propc.waitingReceivers(), recvc.waitingReceivers(), stop.waitingReceivers()}) {
+      EXPECT_EQ(count, expected)
+          << "A select must have one waiter on each of its channels, until it returns.";
+    }
   }
 };
 
@@ -124,6 +137,7 @@ TEST_F(Example, Meeting) {
   startLoop();
   reportWaiters("Waiters");
   report(start("peer thread", recvc, "MsgApp"), "sent");
+  expectHandled("MsgApp");
 }
 
 TEST_F(Example, TwoSenders) {
@@ -136,9 +150,9 @@ TEST_F(Example, TwoSenders) {
   delay.reset();
   report(proposer, "sent");
   report(peer, "sent");
-  say((proposer.result() == "sent") + (peer.result() == "sent"), " sent, ",
-      handled.load(), " handled");
-  EXPECT_EQ(handled, 2) << "The event loop must handle every value that was sent.";
+  say((proposer.result() == "sent") + (peer.result() == "sent"), " sent, ", inputs.size(),
+      " handled");
+  expectHandled("x=1 MsgApp");
 
   const Mark first = bar(2, peerWaits ? 12 : 5, "propc");
   Lane claim{.label = "claimed_", .bars = {bar(0, 2, "null"), first}};
@@ -168,6 +182,7 @@ TEST_F(Example, Shutdown) {
   delay.reset();
   report(proposer, "sent");
   report(peer, "stopped");
+  expectHandled("x=1");
 }
 
 TEST_F(Example, Tie) {
@@ -188,8 +203,9 @@ TEST_F(Example, Lifetime) {
   report(start("proposer", propc, "x=1"), "sent");
   reportWaiters("Waiters while idle");
   stop.close();
-  reportWaiters("Waiters after the stop");
+  reportWaiters("Waiters after the stop", 0);
   report(start("late proposer", propc, "x=2"), "stopped");
+  expectHandled("MsgApp x=1");
 }
 
 }  // namespace
