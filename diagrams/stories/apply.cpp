@@ -242,7 +242,8 @@ std::vector<raftpb::Entry> wholeLog() {
 TEST(Example, UnknownRequest) {
   State state = withFreeLock();
   for (const auto& entry : wholeLog()) {
-    EXPECT_TRUE(applyEntry(state, entry)) << "An entry that can be decoded must not stop the member.";
+    EXPECT_TRUE(applyEntry(state, entry))
+        << "An entry that can be decoded must not stop the member.";
   }
   for (const auto& entry :
        {kAuthEnable, entryOf(26, pb::DeleteRangeRequest{.key = "lock"})}) {
@@ -254,7 +255,8 @@ TEST(Example, UnknownRequest) {
     say("entry ", entry.index, ": ", resultOf(applied->outcome));
   }
   say("after entry ", state.consistentIndex, ": ", keys(state));
-  EXPECT_EQ(state.consistentIndex, 24) << "The member must apply every entry up to 24, and stop at entry 25.";
+  EXPECT_EQ(state.consistentIndex, 24)
+      << "The member must apply every entry up to 24, and stop at entry 25.";
   EXPECT_EQ(keys(state), "door=open lock=mine") << "Entry 26 must not delete the lock.";
 }
 
@@ -283,27 +285,38 @@ TEST(Repair, FindsEveryKindOfErrorBeforeTheFirstWrite) {
   const std::pair<pb::RequestOp, const char*> cases[] = {
       {kInvalidPut, "A put with an unknown lease"},
       {{pb::RangeRequest{.key = "lock", .revision = 99}}, "A read of a future revision"},
-      {{pb::RangeRequest{.key = "lock", .revision = 3}}, "A read of a compacted revision"}};
+      {{pb::RangeRequest{.key = "lock", .revision = 3}},
+       "A read of a compacted revision"}};
   for (const auto& [last, what] : cases) {
     State state = withFreeLock();
     EXPECT_FALSE(state.kv.compact(5));
     pb::TxnRequest request = takeLock();
     request.success.push_back(last);
-    EXPECT_FALSE(apply::txn(state, request)) << what << " must make the transaction fail.";
-    EXPECT_EQ(state.kv.currentRev(), 7) << what << " must be found before the first write.";
+    EXPECT_FALSE(apply::txn(state, request))
+        << what << " must make the transaction fail.";
+    EXPECT_EQ(state.kv.currentRev(), 7)
+        << what << " must be found before the first write.";
   }
 }
 
 TEST(Repair, ChecksAndExecutesOnlyTheChosenBranch) {
   State state = withFreeLock();
-  const auto first = apply::txn(state, txnOf({valueIs("lock", "free")},
-      {{putOf("lock", "mine")}, {pb::RangeRequest{.key = "lock", .revision = 7}}}, {kInvalidPut}));
-  EXPECT_TRUE(first && first->succeeded) << "The compare holds and its branch is valid, so the transaction must succeed.";
-  const auto second = apply::txn(state, txnOf({valueIs("lock", "free")}, {kInvalidPut}, {{putOf("door", "shut")}}));
-  EXPECT_TRUE(second && !second->succeeded) << "A false compare is no error, and selects the branch failure.";
-  EXPECT_EQ(keys(state), "door=shut lock=mine") << "The put of each chosen branch must run.";
+  const auto first = apply::txn(
+      state,
+      txnOf({valueIs("lock", "free")},
+            {{putOf("lock", "mine")}, {pb::RangeRequest{.key = "lock", .revision = 7}}},
+            {kInvalidPut}));
+  EXPECT_TRUE(first && first->succeeded)
+      << "The compare holds and its branch is valid, so the transaction must succeed.";
+  const auto second = apply::txn(
+      state, txnOf({valueIs("lock", "free")}, {kInvalidPut}, {{putOf("door", "shut")}}));
+  EXPECT_TRUE(second && !second->succeeded)
+      << "A false compare is no error, and selects the branch failure.";
+  EXPECT_EQ(keys(state), "door=shut lock=mine")
+      << "The put of each chosen branch must run.";
   EXPECT_EQ(state.kv.currentRev(), 9) << "Each put must run only once.";
-  EXPECT_FALSE(apply::txn(state, txnOf({valueIs("lock", "free")}, {}, {{putOf("door", "open")}, kInvalidPut})))
+  EXPECT_FALSE(apply::txn(state, txnOf({valueIs("lock", "free")}, {},
+                                       {{putOf("door", "open")}, kInvalidPut})))
       << "The branch failure must be checked too, if it is the chosen one.";
   EXPECT_EQ(valueOf(state, "door"), "shut") << "A rejected branch must change no key.";
 }
@@ -312,8 +325,10 @@ TEST(Repair, ReturnsTheOutcomeOfARequestThatItCanDecode) {
   State state = withFreeLock();
   const auto applied = applyEntry(state, entryOf(20, takeLockAndRead()), noClient);
   ASSERT_TRUE(applied) << "A request that all members reject must not stop the member.";
-  EXPECT_EQ(applied->outcome.refusal, mvcc::Errc::FutureRev) << "The outcome must still hold the rejection.";
-  EXPECT_TRUE(applied->outcome.budget) << "The request must get its budget from budgetFor.";
+  EXPECT_EQ(applied->outcome.refusal, mvcc::Errc::FutureRev)
+      << "The outcome must still hold the rejection.";
+  EXPECT_TRUE(applied->outcome.budget)
+      << "The request must get its budget from budgetFor.";
 }
 
 }  // namespace

@@ -163,11 +163,9 @@ struct Example : ChangingManyAtOnce {
   }
 
   void proposeExplicitly() {
-  submit(
-      1,
-      {raft::confchange::entryOf(raftpb::ConfChangeV2{
-          .transition = ConfChangeTransitionJointExplicit,
-          .changes = {{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}}})});
+    submit(1, {raft::confchange::entryOf(raftpb::ConfChangeV2{
+                  .transition = ConfChangeTransitionJointExplicit,
+                  .changes = {{ConfChangeAddNode, 4}, {ConfChangeRemoveNode, 3}}})});
   }
 
   void sayLog() {
@@ -259,13 +257,16 @@ TEST_F(Example, Whole) {
 
 struct Repair : Example {
   using Operations = std::vector<raftpb::ConfChangeSingle>;
-  const Operations none, one = {{ConfChangeAddNode, 4}}, two = {one[0], {ConfChangeRemoveNode, 3}};
+  const Operations none, one = {{ConfChangeAddNode, 4}},
+                         two = {one[0], {ConfChangeRemoveNode, 3}};
 
   void SetUp() override { start({4}); }
   // Returns the configuration that a change would give node 1.
-  std::string after(raftpb::ConfChangeTransition transition, const Operations& operations) {
-    const auto result = (*this)[1].changed({(*this)[1].tracker(), 11, raft::tracker::Inflights(1, 0)},
-        {.transition = transition, .changes = operations});
+  std::string after(raftpb::ConfChangeTransition transition,
+                    const Operations& operations) {
+    const auto result =
+        (*this)[1].changed({(*this)[1].tracker(), 11, raft::tracker::Inflights(1, 0)},
+                           {.transition = transition, .changes = operations});
     return result ? toString(result->config) : result.error().message();
   }
   bool accepts(const Operations& operations) {
@@ -286,7 +287,8 @@ TEST_F(Repair, FollowsTheTableOfTransitions) {
     EXPECT_EQ(after(ConfChangeTransitionJointImplicit, operations), joint + " autoleave")
         << "The implicit transition always enters a joint configuration, with autoLeave.";
     EXPECT_EQ(after(ConfChangeTransitionJointExplicit, operations), joint)
-        << "The explicit transition always enters a joint configuration, without autoLeave.";
+        << "The explicit transition always enters a joint configuration, without "
+           "autoLeave.";
   }
   proposeExplicitly();
   settle();
@@ -299,9 +301,10 @@ TEST_F(Repair, ProposesToLeaveAsSoonAsTheChangeIsApplied) {
     proposeTheChange();
     copy(1, 2, last);
     write(1);
-    ASSERT_EQ(lastIndex(1), 15)
-        << "Having applied up to " << last << ", the leader must append one leave-joint entry.";
-    EXPECT_EQ(content(1, 15), "leave") << "The entry must be a change without operations.";
+    ASSERT_EQ(lastIndex(1), 15) << "Having applied up to " << last
+                                << ", the leader must append one leave-joint entry.";
+    EXPECT_EQ(content(1, 15), "leave")
+        << "The entry must be a change without operations.";
     EXPECT_EQ(pending(1), 15) << "pendingConfIndex must cover the leave-joint entry.";
     EXPECT_TRUE(std::ranges::any_of(network, [](const Message& m) {
       return !m.entries.empty() && m.entries.back().index == 15;

@@ -285,7 +285,8 @@ TEST_F(Example, Whole) {
 
 struct Repair : Example {
   void SetUp() override { start({4, 5}); }
-  bool accepts(const std::vector<raftpb::ConfChangeSingle>& operations = {{ConfChangeAddNode, 5}}) {
+  bool accepts(const std::vector<raftpb::ConfChangeSingle>& operations = {
+                   {ConfChangeAddNode, 5}}) {
     return (*this)[1].objectionTo({.changes = operations}).empty();
   }
   bool campaigns(NodeId id) {

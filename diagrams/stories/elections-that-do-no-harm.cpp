@@ -305,7 +305,8 @@ TEST_F(Repair, IgnoresCandidatesDuringTheLease) {
     elect(false);
     receive(type, 9);
     EXPECT_TRUE(network.empty())
-        << "9 ticks after its leader's message, node 2 must ignore a " << name(type) << ".";
+        << "9 ticks after its leader's message, node 2 must ignore a " << name(type)
+        << ".";
     EXPECT_EQ(standing(2), "follower in term 1") << "An ignored request changes no term.";
   }
 }

@@ -16,7 +16,9 @@ void check(const std::string& name, const History& history, bool isValid) {
   const bool accepts = !rafttest::findContradiction(history);
   const char* const harm = isValid ? "   <- FALSE ALARM" : "   <- MISSED";
   say(name, accepts ? "accepted" : "rejected", accepts == isValid ? "" : harm);
-  EXPECT_EQ(accepts, isValid) << (isValid ? "A history with a legal order must be accepted." : "A history with a stale read must be rejected.");
+  EXPECT_EQ(accepts, isValid) << (isValid
+                                      ? "A history with a legal order must be accepted."
+                                      : "A history with a stale read must be rejected.");
 }
 
 TEST(Example, TwoHistories) {
@@ -68,7 +70,8 @@ TEST(Pictures, Histories) {
 TEST(Repair, LetsAnUnansweredWriteTakeEffectLateOrNever) {
   constexpr std::uint64_t kLate = kNever - 9;
   const auto blue = put("blue", 1, 2), green = put("green", 5, kNever);
-  EXPECT_TRUE(isLinearizable({blue, green, get("blue", kLate, kLate + 1), get("green", kLate + 2, kLate + 3)}))
+  EXPECT_TRUE(isLinearizable(
+      {blue, green, get("blue", kLate, kLate + 1), get("green", kLate + 2, kLate + 3)}))
       << "A put without a response may take effect at any later time.";
   EXPECT_TRUE(isLinearizable({blue, green, get("blue", kLate, kLate + 1)}))
       << "A put without a response may never take effect.";
@@ -79,7 +82,9 @@ TEST(Repair, LetsAnUnansweredWriteTakeEffectLateOrNever) {
 }
 
 TEST(Repair, KeepsEachKeysOperationsApart) {
-  EXPECT_EQ(rafttest::findContradiction({put("green", 1, kNever, "x"), get("green", 3, 4, "y")}), "y")
+  EXPECT_EQ(rafttest::findContradiction(
+                {put("green", 1, kNever, "x"), get("green", 3, 4, "y")}),
+            "y")
       << "A put of the key x cannot explain a get of the key y.";
 }
 

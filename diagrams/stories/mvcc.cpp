@@ -239,7 +239,8 @@ TEST(Example, Deletion) {
   say("Ada reads at 6: ", list(store, 6));
   say("Ada reads at 5: ", list(store, 5));
   EXPECT_EQ(list(store, 5), before) << "A deletion must not change an earlier revision.";
-  EXPECT_EQ(list(store, 6), "size=large") << "The deletion must take effect at revision 6.";
+  EXPECT_EQ(list(store, 6), "size=large")
+      << "The deletion must take effect at revision 6.";
   EXPECT_EQ(records(store), "blue at 2, small at 3, red at 4, large at 5, tombstone at 6")
       << "The bucket must keep its records, and gain a tombstone.";
 }
@@ -278,7 +279,8 @@ TEST(Example, Watch) {
   for (const auto& [key, value] : cache) cached += text(" ", key, "=", value);
   say("Bob's cache:", cached);
   say("the store:   ", list(store, 0));
-  EXPECT_EQ(cached, " " + list(store, 0)) << "Bob must learn of the deletion at revision 6.";
+  EXPECT_EQ(cached, " " + list(store, 0))
+      << "Bob must learn of the deletion at revision 6.";
   EXPECT_EQ(records(store), "large at 5, tombstone at 6, huge at 7")
       << "A compaction at 6 must keep the values at 6, and every change from 6 on.";
 }
@@ -332,10 +334,12 @@ TEST(Repair, GivesEachDeletedKeyATombstoneInOneRevision) {
 TEST(Repair, RemovesOnlyWhatNoReadNeeds) {
   Store store = storeAt(7);
   EXPECT_FALSE(store.compact(2));
-  ASSERT_EQ(store.size(), 6) << "A compaction at 2 must keep every record, even of a newer key.";
+  ASSERT_EQ(store.size(), 6)
+      << "A compaction at 2 must keep every record, even of a newer key.";
   EXPECT_FALSE(store.compact(7));
   EXPECT_EQ(records(store), "huge at 7")
-      << "A key that was deleted before the compaction revision must lose all its records.";
+      << "A key that was deleted before the compaction revision must lose all its "
+         "records.";
   EXPECT_FALSE(store.index_.contains("colour"))
       << "The removed changes must also leave the key index.";
 }

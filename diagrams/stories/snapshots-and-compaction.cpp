@@ -407,7 +407,8 @@ TEST_F(Example, Whole) {
 }
 
 struct Repair : Example {
-  // Offers a snapshot to a node 3 that has the entries 11/t1 to 20/t1, and commit index 12.
+  // Offers a snapshot to a node 3 that has the entries 11/t1 to 20/t1, and commit
+  // index 12.
   bool restores(Index index, raft::Term term) {
     nodes.erase(3);
     add({.id = 3}, {1, 2, 3}, std::vector<raft::Term>(20, 1), {.term = 2, .commit = 12});
@@ -443,8 +444,8 @@ TEST_F(Repair, KeepsALogThatHasTheSnapshotsLastEntry) {
 
 TEST_F(Repair, ReplacesALogThatIsTooShortOrConflicts) {
   for (const Index end : {22, 13}) {
-    EXPECT_TRUE(restores(end, 2))
-        << "The log lacks the snapshot's last entry, " << end << "/t2, and must be replaced.";
+    EXPECT_TRUE(restores(end, 2)) << "The log lacks the snapshot's last entry, " << end
+                                  << "/t2, and must be replaced.";
     EXPECT_EQ(log(3).lastIndex(), end) << "The log must now end with the snapshot.";
     EXPECT_TRUE(node(3).raft.tracker().isMember(4))
         << "The node must adopt the snapshot's member list.";

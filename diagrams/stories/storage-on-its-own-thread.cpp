@@ -538,7 +538,8 @@ TEST_F(Repair, WritesOnlyIfThereIsDataOrAPromise) {
 
 TEST_F(Repair, StillAppliesUnstableEntriesWithSynchronousWrites) {
   EXPECT_TRUE(RawNode({.id = 1, .storage = diskUpTo10({1})}).applyUnstableEntries())
-      << "The synchronous loop writes before it applies, so it need not wait for a report.";
+      << "The synchronous loop writes before it applies, so it need not wait for a "
+         "report.";
 }
 
 TEST_F(Repair, AcceptsOnlyTheReportsOfTheCurrentTerm) {

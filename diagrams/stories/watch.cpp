@@ -246,7 +246,9 @@ struct Watched {
     for (const auto& [key, value] : client.cache) cache += text(" ", key, "=", value);
     say(client.name, " receives", client.received, "; cache:", cache,
         client.cache == truth ? "" : "  WRONG");
-    EXPECT_EQ(client.cache, truth) << client.name << "'s cache must equal the store, unless the watch was cancelled.";
+    EXPECT_EQ(client.cache, truth)
+        << client.name
+        << "'s cache must equal the store, unless the watch was cancelled.";
   }
 
   pb::WatchCreateRequest request;
@@ -260,7 +262,8 @@ TEST(Example, FourColors) {
   run.putFourColors();
   for (Client* each : {&run.ada, &run.bob}) {
     run.report(*each);
-    EXPECT_EQ(each->received, " 2 3 4 5") << each->name << " must receive every revision once, in order.";
+    EXPECT_EQ(each->received, " 2 3 4 5")
+        << each->name << " must receive every revision once, in order.";
   }
 }
 
@@ -273,7 +276,8 @@ TEST(Example, TwoKeys) {
   });
   for (Client* each : {&run.ada, &run.bob}) {
     run.report(*each);
-    EXPECT_EQ(each->received, " 2 3 3") << each->name << " must receive every event once.";
+    EXPECT_EQ(each->received, " 2 3 3")
+        << each->name << " must receive every event once.";
   }
 }
 
@@ -287,8 +291,10 @@ TEST(Example, Deletion) {
   run.report(run.bob);
   EXPECT_FALSE(run.kv.compact(5));
   run.report(run.cy);
-  EXPECT_TRUE(run.cy.isCancelled) << "Cy's next revision is gone, so her watch must end with an error.";
-  EXPECT_EQ(run.bob.received, " 2 3 4") << "Bob reads in time, and must receive every event.";
+  EXPECT_TRUE(run.cy.isCancelled)
+      << "Cy's next revision is gone, so her watch must end with an error.";
+  EXPECT_EQ(run.bob.received, " 2 3 4")
+      << "Bob reads in time, and must receive every event.";
 }
 
 TEST(Example, LongAbsence) {
@@ -332,16 +338,19 @@ struct Repair : testing::Test, Member {
 TEST_F(Repair, StopsAtAFullOutboxAndResumesThere) {
   for (const char* each : {"grey", "teal", "navy"}) put(each);
   for (const StreamId id : {kAda, kBob, kCy}) {
-    ASSERT_EQ(minRev(id), 4) << "Two events fill an outbox, so every watcher must wait at revision 4.";
+    ASSERT_EQ(minRev(id), 4)
+        << "Two events fill an outbox, so every watcher must wait at revision 4.";
     for (int slice = 0; slice < 9; ++slice) {
       const auto before = sent[id].size();
       send(id);
       EXPECT_LE(sent[id].size(), before + 3) << "A full outbox must take no more events.";
     }
-    EXPECT_EQ(sent[id], (Revisions{2, 3, 4, 5, 6, 7, 8})) << "Every slow client must receive every revision once, in order.";
+    EXPECT_EQ(sent[id], (Revisions{2, 3, 4, 5, 6, 7, 8}))
+        << "Every slow client must receive every revision once, in order.";
   }
   put("blue");
-  EXPECT_FALSE(watchable.isBehind(kBob)) << "A watcher that has caught up must be synced.";
+  EXPECT_FALSE(watchable.isBehind(kBob))
+      << "A watcher that has caught up must be synced.";
   EXPECT_EQ(minRev(kBob), 10) << "Queuing an event must move minRev past its revision.";
 }
 
@@ -354,8 +363,10 @@ TEST_F(Repair, CancelsOnlyAWatcherWhoseNextRevisionIsGone) {
       if (response.canceled) cancellations.push_back(response.compactRevision);
     }
   }
-  EXPECT_EQ(sent[kCy], (Revisions{2, 3, 5})) << "The compaction at 5 keeps revision 5, so a watcher at 5 must continue.";
-  EXPECT_EQ(cancellations, Revisions{5}) << "The watcher at 4 must be cancelled once, with the compaction revision.";
+  EXPECT_EQ(sent[kCy], (Revisions{2, 3, 5}))
+      << "The compaction at 5 keeps revision 5, so a watcher at 5 must continue.";
+  EXPECT_EQ(cancellations, Revisions{5})
+      << "The watcher at 4 must be cancelled once, with the compaction revision.";
 }
 
 }  // namespace
