@@ -1,4 +1,4 @@
-"""The directives `attempt` and `example`: a wrong function, and the recorded output of a run."""
+"""The directives `attempt`, `example` and `repair`: a wrong function, a run, and a button."""
 
 from __future__ import annotations
 
@@ -40,7 +40,14 @@ class AttemptDirective(StoryDirective):
         base.note_files(self.env, attempt.symbol.file)
         scope = brief([attempt.symbol.qualified])[0]
         if task := attempt.withheld_by(self.config.weave_withheld or [], base.history()):
-            return [self.yours(task, scope)]
+            placeholder = self.yours(task, scope)
+            note = _(
+                "Attempt {number} at this function is withheld. The text, the output and the "
+                "questions around this box discuss that code.",
+                number=attempt.number,
+            )
+            placeholder += [nodes.Text(" · "), nodes.emphasis("", note)]
+            return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
         badge = _("Attempt {number}: not the final code", number=attempt.number)
         html = (
@@ -92,6 +99,20 @@ class ExampleDirective(StoryDirective):
         return [box]
 
 
+class RepairDirective(StoryDirective):
+    def make(self) -> list[nodes.Node]:
+        """Returns an empty place, which play/js/listings/start.js fills and shows."""
+        attempt = self.attempt(self.arguments[0])
+        if not attempt.requires:
+            problem = f"the attempt {attempt.name} requires nothing of a repair"
+            raise WeaveError("", None, problem, "give it the keys requires and repair")
+        if self.config.weave_withheld is not None:  # a handout has no compiler
+            return []
+        facts = f'id="repair-{attempt.name}" data-path="{attempt.symbol.file}"'
+        return [base.raw(f'<div class="b-repair" {facts} hidden></div>')]
+
+
 def setup(app: Sphinx) -> None:
     app.add_directive("attempt", AttemptDirective)
     app.add_directive("example", ExampleDirective)
+    app.add_directive("repair", RepairDirective)
