@@ -100,8 +100,8 @@ def _outdated_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -
         days, deadline = times.days_late(name, due), current.deadline(name, due)
         if all(current.days(time, deadline) != days for time in readings):
             problem = (
-                f"has {days} as the number of late days by {times.table}, but "
-                f"{current.days_late(name, due)} by {times.current.table}"
+                f"the late days differ: {days} according to {times.table}, but "
+                f"{current.days_late(name, due)} according to {times.current.table}"
             )
             remedy = "download the worksheet again, and update `times` and any `extensions` from it"
             # A teacher's own table may differ from Moodle on purpose.

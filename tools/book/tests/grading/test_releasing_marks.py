@@ -168,13 +168,13 @@ CASES = {
         "without an offset",
         earlier("Mia,2026-11-02 23:30"),
     ),
-    "number of late days by": Case(
+    "the late days differ": Case(
         times() | sheet(f"{ROW},,,,{EARLY}", file="course.csv") | sheet(f"{ROW},,,,{LATE}"),
         "update `times`",
         sheet(f"{ROW},,,,{LATE}", file="course.csv"),
         "6",
     ),
-    "0 as the number of late days": Case(
+    "differ: 0 according to": Case(
         times() | sheet(f"{GRANTED},,{LATE}", file="course.csv") | sheet(f"{ROW},,,,{LATE}"),
         "update `times`",
         sheet(f"{ROW},,,,{LATE}", file="course.csv"),
@@ -245,7 +245,7 @@ def test_files_that_arrived_before_the_upload_are_withheld_until_the_next_downlo
 
 def test_a_teachers_own_time_counts_and_is_listed(folder: Path) -> None:
     assert not withheld(folder, times(f"Mia,{EARLY}") | sheet(f"{ROW},,Submitted,,{LATE}"))
-    assert "late days by" in table(folder, "review.csv")[0]["problem"]
+    assert "late days differ" in table(folder, "review.csv")[0]["problem"]
     assert table(folder, "moodle.csv")[0]["Grade"] == "10"
 
 
