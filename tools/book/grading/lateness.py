@@ -63,7 +63,8 @@ def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Co
             yield Concern(name, f"has no submission time in {times.table}", remedy)
         saved = replace(times, unsaved=())
         if course.late_budget and any(
-            saved.days_late(name, due) != times.days_late(name, due) for due in deadlines
+            saved.days_late(name, due) != times.days_late(name, due)
+            for due in _possible(times, deadlines)
         ):
             problem = (
                 "has an extension that later sheets cannot see when they count the late budget"
@@ -226,8 +227,12 @@ def _earlier_concerns(sheet: Sheet, name: str) -> Iterator[Concern]:
 
 
 def _is_late(times: Times, row: Row, deadlines: Sequence[datetime]) -> bool:
-    dues = [*deadlines, *filter(None, (in_zone(due, times.zone) for due in deadlines))]
-    return any(times.days(submitted, due) for submitted in row.readings for due in dues)
+    return any(times.days(at, due) for at in row.readings for due in _possible(times, deadlines))
+
+
+def _possible(times: Times, deadlines: Sequence[datetime]) -> list[datetime]:
+    """Adds the other reading of each deadline whose offset contradicts the zone."""
+    return [*deadlines, *filter(None, (in_zone(due, times.zone) for due in deadlines))]
 
 
 def rules(course: Course) -> str:

@@ -243,6 +243,12 @@ def test_files_that_arrived_before_the_upload_are_withheld_until_the_next_downlo
     assert not withheld(folder, {})
 
 
+def test_an_unsaved_extension_is_listed_if_either_reading_of_due_needs_it(folder: Path) -> None:
+    rules = RULES.replace("23:59:00", "23:59:00+00:00") + "late_budget = 2\n"
+    assert not withheld(folder, times("Mia,2026-11-03 00:30", rules=rules) | sheet(GRANTED))
+    assert "later sheets cannot see" in table(folder, "review.csv")[0]["problem"]
+
+
 def test_a_teachers_own_time_counts_and_is_listed(folder: Path) -> None:
     assert not withheld(folder, times(f"Mia,{EARLY}") | sheet(f"{ROW},,Submitted,,{LATE}"))
     assert "late days differ" in table(folder, "review.csv")[0]["problem"]
