@@ -63,7 +63,8 @@ def concerns(course: Course, names: list[str], uses_moodle: bool) -> Iterator[Co
             yield Concern(name, f"has no submission time in {times.table}", remedy)
         saved = replace(times, unsaved=())
         if course.late_budget and any(
-            saved.days_late(name, due) != times.days_late(name, due) for due in deadlines
+            saved.days_late(name, due) != times.days_late(name, due)
+            for due in _possible(times, deadlines)
         ):
             problem = (
                 "has an extension that later sheets cannot see when they count the late budget"
@@ -100,8 +101,8 @@ def _outdated_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -
         days, deadline = times.days_late(name, due), current.deadline(name, due)
         if all(current.days(time, deadline) != days for time in readings):
             problem = (
-                f"has {days} as the number of late days by {times.table}, but "
-                f"{current.days_late(name, due)} by {times.current.table}"
+                f"the late days differ: {days} according to {times.table}, but "
+                f"{current.days_late(name, due)} according to {times.current.table}"
             )
             remedy = "download the worksheet again, and update `times` and any `extensions` from it"
             # A teacher's own table may differ from Moodle on purpose.
@@ -226,8 +227,12 @@ def _earlier_concerns(sheet: Sheet, name: str) -> Iterator[Concern]:
 
 
 def _is_late(times: Times, row: Row, deadlines: Sequence[datetime]) -> bool:
-    dues = [*deadlines, *filter(None, (in_zone(due, times.zone) for due in deadlines))]
-    return any(times.days(submitted, due) for submitted in row.readings for due in dues)
+    return any(times.days(at, due) for at in row.readings for due in _possible(times, deadlines))
+
+
+def _possible(times: Times, deadlines: Sequence[datetime]) -> list[datetime]:
+    """Adds the other reading of each deadline whose offset contradicts the zone."""
+    return [*deadlines, *filter(None, (in_zone(due, times.zone) for due in deadlines))]
 
 
 def rules(course: Course) -> str:
