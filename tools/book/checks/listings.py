@@ -70,7 +70,7 @@ def problem_of(run: dict[str, Any], result: dict[str, Any]) -> str:
     if hung := [test["name"] for test in result["tests"] if test["how"] == "hung"]:
         return f"{hung[0]} runs into the time limit; limit its loop with base::LoopLimit"
     if "bug" not in run:
-        if odd := [one for one in result.get("runs", []) if one.get("lines") != one.get("expected")]:
+        if odd := [r for r in result.get("runs", []) if r.get("lines") != r.get("expected")]:
             return f"the run {odd[0]['run']} differs from its recording: {odd[0]['lines']}"
         return "" if result["passed"] else "the unedited code does not pass"
     if run.get("isRepair"):
