@@ -77,7 +77,6 @@ def of_chapter(history: History, slug: str) -> list[Attempt]:
                 raise ValueError(f"[{name}] needs a name like no-check, a symbol and harms")
             if ("requires" in keys) != ("repair" in keys):
                 raise ValueError(f"[{name}] needs both requires and repair, or neither")
-            keys.pop("dies", None)
             symbol = history.index(stage).find(keys.pop("symbol"))
             lines = history.text(stage, symbol.file).splitlines()
             real = lines[symbol.first_line - 1 : symbol.last_line]
