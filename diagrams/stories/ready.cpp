@@ -447,7 +447,7 @@ TEST_F(Repair, DeliversWhatTheAcceptSaved) {
   propose(1);
   node(1).save(rd);
   node(1).raw.advance(rd);
-  EXPECT_EQ(log(1).unstable().offset(), 2) << "The advance must release entry 1, but not "
+  ASSERT_EQ(log(1).unstable().offset(), 2) << "The advance must release entry 1, but not "
                                               "entry 2, which came during the write.";
   EXPECT_EQ(log(1).committed(), 1)
       << "The node's own acknowledgement must commit entry 1.";
