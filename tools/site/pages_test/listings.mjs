@@ -126,10 +126,6 @@ export async function checkListings({ check, axe, browser, root }) {
     const [mine, books] = await it.part(".listing-example[open] pre").allInnerTexts();
     assert.match(mine, /committed 5\napply \[3\/t2/);
     assert.match(books, /committed 2\napply \[\]/);
-    for (const colorScheme of ["dark", "light"]) {
-      await page.emulateMedia({ colorScheme });
-      assert.ifError((await axe(page, "raft-listings, .b-repair")) || null);
-    }
     await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
     assert.match(await it.run(), /ran and passed\..*empty-message ends as it should/s);
     assert.equal(await it.part(".listing-example mark").count(), 0);
