@@ -169,9 +169,19 @@ TEST(Repair, KeepsTheOldFileIfTheSyncFails) {
       << "a file whose sync has failed must not get the name";
 }
 
-// A disk on which every sync of the directory fails.
+TEST(Repair, KeepsNothingOfALeftoverTemporaryFile) {
+  MemoryDisk disk = withOldFile();
+  EXPECT_FALSE((*disk.create("state.tmp"))->write(0, std::string(4 * fs::kSector, 'c')));
+  const base::Error error = fs::replaceFile(disk, "state", threeSectors('b'));
+  EXPECT_EQ(stateOn(disk), error ? "aaa" : "bbb")
+      << "the file must be all old or all new, even if a crash has left a longer "
+         "state.tmp";
+}
+
+// A disk on which every sync of the directory fails, or else every rename.
 struct FailingDirectory : fs::Directory {
   MemoryDisk disk = withOldFile();
+  base::Error ofSync = make_error_code(std::errc::io_error), ofRename;
 
   base::Result<std::vector<std::string>> names() const override { return disk.names(); }
   base::Result<fs::FilePtr> open(const std::string& n) override { return disk.open(n); }
@@ -180,15 +190,19 @@ struct FailingDirectory : fs::Directory {
   }
   base::Error remove(const std::string& n) override { return disk.remove(n); }
   base::Error rename(const std::string& from, const std::string& to) override {
-    return disk.rename(from, to);
+    return ofRename ? ofRename : disk.rename(from, to);
   }
-  base::Error sync() override { return make_error_code(std::errc::io_error); }
+  base::Error sync() override { return ofSync ? ofSync : disk.sync(); }
 };
 
 TEST(Repair, ReportsNoSuccessUnlessTheNameIsDurable) {
   FailingDirectory directory;
   EXPECT_TRUE(fs::replaceFile(directory, "state", threeSectors('b')))
       << "the call must not report success unless the directory's sync has succeeded";
+  FailingDirectory other;
+  std::swap(other.ofSync, other.ofRename);
+  EXPECT_TRUE(fs::replaceFile(other, "state", threeSectors('b')))
+      << "a failed rename must be reported to the caller";
 }
 
 }  // namespace

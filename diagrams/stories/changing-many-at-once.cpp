@@ -276,7 +276,7 @@ struct Repair : Example {
 
 TEST_F(Repair, FollowsTheTableOfTransitions) {
   EXPECT_EQ(after(ConfChangeTransitionAuto, one), "voters=(1 2 3 4)")
-      << "With the auto transition, one operation is a single-server change.";
+      << "With the auto transition, one operation must be a single-server change.";
   EXPECT_EQ(after(ConfChangeTransitionAuto, two), "voters=(1 2 4)&&(1 2 3) autoleave")
       << "Several operations must enter a joint configuration that the leader ends.";
   const std::pair<Operations, std::string> cases[] = {
@@ -285,9 +285,9 @@ TEST_F(Repair, FollowsTheTableOfTransitions) {
       {two, "voters=(1 2 4)&&(1 2 3)"}};
   for (const auto& [operations, joint] : cases) {
     EXPECT_EQ(after(ConfChangeTransitionJointImplicit, operations), joint + " autoleave")
-        << "The implicit transition always enters a joint configuration, with autoLeave.";
+        << "The implicit transition must enter a joint configuration, with autoLeave.";
     EXPECT_EQ(after(ConfChangeTransitionJointExplicit, operations), joint)
-        << "The explicit transition always enters a joint configuration, without "
+        << "The explicit transition must enter a joint configuration, without "
            "autoLeave.";
   }
   proposeExplicitly();
@@ -321,12 +321,19 @@ TEST_F(Repair, LeavesAnExplicitTransitionToTheApplication) {
 TEST_F(Repair, AcceptsOnlyLeavingWhileJoint) {
   ASSERT_TRUE(accepts(one) && accepts(two))
       << "Outside a joint configuration, the leader must accept a change.";
+  EXPECT_FALSE(accepts(none))
+      << "Outside a joint configuration, the leader must object to a leave-joint entry.";
   proposeExplicitly();
   copy(1, 2, 12);
   EXPECT_FALSE(accepts(one)) << "A change must wait until the previous one is applied.";
   write(1);
   EXPECT_FALSE(accepts(one) || accepts(two))
       << "In a joint configuration, even a change with one operation must wait.";
+  for (const auto transition :
+       {ConfChangeTransitionJointImplicit, ConfChangeTransitionJointExplicit}) {
+    EXPECT_NE((*this)[1].objectionTo({.transition = transition}), "")
+        << "An empty change that would enter a joint configuration again must wait too.";
+  }
   ASSERT_TRUE(accepts(none))
       << "The leave-joint entry must be accepted, or the change could never end.";
   submit(1, {change({})});

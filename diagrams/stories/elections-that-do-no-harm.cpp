@@ -269,7 +269,8 @@ struct Repair : Example {
 
 TEST_F(Repair, GrantsAPreVoteWithoutChangingItsTerm) {
   receive(MsgPreVote, 10);
-  EXPECT_EQ(standing(2), "follower in term 1") << "A pre-vote request changes no term.";
+  EXPECT_EQ(standing(2), "follower in term 1")
+      << "A pre-vote request must change no term.";
   EXPECT_TRUE(grants()) << "After 10 ticks without a leader, node 2 must grant it.";
 }
 
@@ -278,7 +279,8 @@ TEST_F(Repair, AdoptsTheTermOfARejection) {
   deliver({.type = MsgPreVoteResp, .to = 3, .from = 2, .term = 5, .reject = true});
   EXPECT_EQ(standing(3), "follower in term 5")
       << "A rejection carries the voter's real term, which the pre-candidate must adopt.";
-  EXPECT_EQ((*this)[3].lead(), raft::kNone) << "A rejection does not say who leads.";
+  EXPECT_EQ((*this)[3].lead(), raft::kNone)
+      << "A rejection must not make its sender the leader.";
 }
 
 TEST_F(Repair, AdoptsTheTermOfOtherMessages) {
@@ -287,7 +289,8 @@ TEST_F(Repair, AdoptsTheTermOfOtherMessages) {
     receive(type, 1);
     EXPECT_EQ(standing(2), "follower in term 2")
         << "A node must adopt a new leader's term, even while its old leader is alive.";
-    EXPECT_EQ((*this)[2].lead(), 3) << "The sender of an append or a heartbeat leads.";
+    EXPECT_EQ((*this)[2].lead(), 3)
+        << "The sender of an append or a heartbeat must be recorded as the leader.";
   }
   deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 2});
   EXPECT_EQ(standing(1), "follower in term 2")
@@ -297,7 +300,8 @@ TEST_F(Repair, AdoptsTheTermOfOtherMessages) {
   EXPECT_EQ(standing(2), "follower in term 2")
       << "After 10 ticks without a leader, a real vote request must raise the term.";
   EXPECT_TRUE(grants()) << "Node 2 must then grant its vote.";
-  EXPECT_EQ((*this)[2].lead(), raft::kNone) << "A candidate is not the leader yet.";
+  EXPECT_EQ((*this)[2].lead(), raft::kNone)
+      << "A candidate must not be recorded as the leader.";
 }
 
 TEST_F(Repair, IgnoresCandidatesDuringTheLease) {
@@ -307,31 +311,34 @@ TEST_F(Repair, IgnoresCandidatesDuringTheLease) {
     EXPECT_TRUE(network.empty())
         << "9 ticks after its leader's message, node 2 must ignore a " << name(type)
         << ".";
-    EXPECT_EQ(standing(2), "follower in term 1") << "An ignored request changes no term.";
+    EXPECT_EQ(standing(2), "follower in term 1")
+        << "An ignored request must change no term.";
   }
 }
 
 TEST_F(Repair, HasNoLeaseWithoutALeaderOrCheckQuorum) {
   nodes.at(2).restart(configOf(2));
   receive(MsgPreVote, 1);
-  EXPECT_TRUE(grants()) << "A node that knows no leader has no leader to protect.";
+  EXPECT_TRUE(grants()) << "A node that knows no leader must not ignore a candidate.";
   elect(false);
   (*this)[2].config_.checkQuorum = false;
   receive(MsgPreVote, 1);
-  EXPECT_TRUE(grants()) << "With CheckQuorum off, there is no lease.";
+  EXPECT_TRUE(grants()) << "With CheckQuorum off, a node must not ignore a candidate.";
 }
 
 TEST_F(Repair, KeepsLeadingUntilACheckFindsNoQuorum) {
   pass(33, {3});
   ASSERT_EQ(standing(1), "leader in term 1")
-      << "Node 2 responds to every heartbeat, and with the leader itself it is a quorum.";
+      << "Node 1 must keep leading, because it forms a quorum with node 2, which "
+         "responds.";
   tick(1, 16);
   ASSERT_EQ(standing(1), "leader in term 1")
       << "Node 2 responded at tick 33, so the check at tick 40 must count it.";
   tick(1);
   EXPECT_EQ(standing(1), "follower in term 1")
       << "No follower has responded since the last check, so the leader must step down.";
-  EXPECT_EQ((*this)[1].lead(), raft::kNone) << "Node 1 then knows of no leader.";
+  EXPECT_EQ((*this)[1].lead(), raft::kNone)
+      << "After stepping down, node 1 must name no leader.";
 }
 
 }  // namespace

@@ -191,6 +191,10 @@ TEST_F(Example, Batches) {
 // What "Repair it" requires besides the runs.
 using Repair = Example;
 
+std::string inWords(base::Error error) {
+  return error ? error.message() : "no error";
+}
+
 TEST_F(Repair, SkipsAnUnknownFieldOfAnyWireType) {
   for (const std::string field :
        {"\x78\xac\x02", "\x7a\x03xyz", "\x7dwxyz", "\x79stuvwxyz"}) {
@@ -206,9 +210,14 @@ TEST_F(Repair, StopsExactlyAtTheDepthLimit) {
   const std::string term = "\x20\x05";
   EXPECT_FALSE(unmarshal(nested(raftpb::kMaxDepth, term), read))
       << "Eight levels are within the limit, so they must be accepted.";
-  EXPECT_EQ(unmarshal(nested(raftpb::kMaxDepth + 1, term), read), Errc::NestedTooDeep)
+  EXPECT_EQ(inWords(unmarshal(nested(raftpb::kMaxDepth + 1, term), read)),
+            inWords(Errc::NestedTooDeep))
       << "Nine levels must be rejected as nested too deeply.";
-  EXPECT_EQ(unmarshal(nested(20, term.substr(0, 1)), read), Errc::NestedTooDeep)
+  EXPECT_EQ(inWords(unmarshal(nested(raftpb::kMaxDepth + 1), read)),
+            inWords(Errc::NestedTooDeep))
+      << "Nine levels must be rejected even if the innermost struct is empty.";
+  EXPECT_EQ(inWords(unmarshal(nested(20, term.substr(0, 1)), read)),
+            inWords(Errc::NestedTooDeep))
       << "The decoder must stop at the limit, before it reads the deeper levels.";
 }
 
@@ -248,10 +257,10 @@ TEST_F(Repair, RejectsANumberThatIsTooLongOrCutShort) {
     return in.error();
   };
   for (const std::string end : {"\x02", "\x03", "\x40", "\x80\x01", "\x81\x01"}) {
-    EXPECT_EQ(errorOf(end), Errc::IntegerOverflow)
+    EXPECT_EQ(inWords(errorOf(end)), inWords(Errc::IntegerOverflow))
         << "A varint whose tenth byte is " << hex(end.substr(0, 1)) << " must overflow.";
   }
-  EXPECT_EQ(errorOf(""), Errc::UnexpectedEof)
+  EXPECT_EQ(inWords(errorOf("")), inWords(Errc::UnexpectedEof))
       << "Input that ends inside a varint must be reported as cut short.";
 }
 

@@ -83,9 +83,11 @@ Index commit(const auto& voters, const auto& match) {
         isLost ? ", and can elect a leader" : ", but are no majority");
   }
   EXPECT_FALSE(isLost) << "Every majority must have a copy of a committed entry.";
-  const auto hasMore = [&](Index id) { return match(id).value_or(0) > index; };
-  EXPECT_LT(std::count_if(kFive.begin(), kFive.end(), hasMore), 3)
-      << "An entry that a majority has stored must be committed.";
+  Index stored = 0;
+  const auto hasMore = [&](Index id) { return match(id).value_or(0) > stored; };
+  while (std::count_if(kFive.begin(), kFive.end(), hasMore) >= 3) ++stored;
+  EXPECT_GE(index, stored) << "The commit index must be " << stored
+                           << ", the highest index that a majority has stored.";
   return index;
 }
 
@@ -164,8 +166,8 @@ TEST(Repair, FindsTheHighestIndexThatAMajorityHasReached) {
       for (const Index index : match) indexes += text(" ", index);
       std::vector<Index> scratch = match;
       ASSERT_EQ(heldByMajority(scratch), expected)
-          << "For the match indexes" << indexes << ", the highest index that more than "
-          << "half of the voters have reached is " << expected << ".";
+          << "For the match indexes" << indexes << ", the result must be " << expected
+          << ", the highest index that more than half of the voters have reached.";
     } while (std::next_permutation(match.begin(), match.end()));
   }
 }
@@ -180,7 +182,7 @@ TEST(Repair, DecidesAnElectionAsSoonAsPossible) {
                   : isLost ? "VoteLost"
                            : "VotePending")
             << "With " << yes << " yes and " << no << " no of " << voters
-            << " possible votes, the candidate "
+            << " possible votes, the result must say that the candidate "
             << (isWon    ? "has won."
                 : isLost ? "cannot win any more."
                          : "can still win.");

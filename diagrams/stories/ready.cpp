@@ -451,6 +451,8 @@ TEST_F(Repair, DeliversWhatTheAcceptSaved) {
                                               "entry 2, which came during the write.";
   EXPECT_EQ(log(1).committed(), 1)
       << "The node's own acknowledgement must commit entry 1.";
+  ASSERT_EQ(log(1).applied(), 0)
+      << "No Ready has handed out entry 1 for applying, so it must not count as applied.";
   EXPECT_EQ(stepsOnAdvanceOf(node(1).raw).size(), 0)
       << "No saved message may be stepped twice.";
   node(1).process();

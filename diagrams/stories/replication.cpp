@@ -405,7 +405,7 @@ TEST_F(Repair, PipelinesUntilTheWindowIsFull) {
   pr.becomeReplicate();
   pr.sentEntries(0, 0);
   ASSERT_EQ(pr.inflights().count(), 0)
-      << "An empty message takes no place in the window.";
+      << "An empty message must take no place in the window.";
   pr.sentEntries(3, 30);
   EXPECT_EQ(pr.next(), 12) << "After entries 9 to 11 are sent, next must be 12.";
   EXPECT_FALSE(pr.isPaused()) << "The window has room, so the leader must not pause.";
@@ -417,6 +417,10 @@ TEST_F(Repair, PipelinesUntilTheWindowIsFull) {
       << "The window must hold each message's last index.";
   pr.freeInflights(11);
   EXPECT_EQ(pr.inflights().count(), 1) << "Acknowledging 11 must free the first message.";
+  Progress small(9, raft::tracker::Inflights(2, 30), false);
+  small.becomeReplicate();
+  small.sentEntries(1, 30);
+  EXPECT_TRUE(small.inflights().full()) << "The window must record each message's bytes.";
 }
 
 TEST_F(Repair, AnnouncesWhatIsCommittedAndMatches) {
@@ -426,7 +430,8 @@ TEST_F(Repair, AnnouncesWhatIsCommittedAndMatches) {
   EXPECT_EQ(beat.commit, 8)
       << "Node 3 matches up to 12, so it must learn the commit index, 8.";
   EXPECT_EQ(beat.context.view(), "read 7") << "A heartbeat must still carry its context.";
-  EXPECT_EQ(heartbeatTo(2).commit, 0) << "Nothing in node 2's log is known to match.";
+  EXPECT_EQ(heartbeatTo(2).commit, 0)
+      << "Nothing in node 2's log is known to match, so it must commit nothing.";
   deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 4, .index = 5});
   EXPECT_EQ(heartbeatTo(2).commit, 5)
       << "A follower that has acknowledged 5 must commit up to 5, whatever is in flight.";

@@ -199,12 +199,13 @@ using Repair = Example;
 
 TEST_F(Repair, KnowsOneTermMoreThanItHasEntries) {
   snapshotAndCompact(leader, 4, 0);
-  EXPECT_EQ(termAt(leader, 4), "2")
-      << "The term of the entry before the first is needed.";
+  EXPECT_EQ(termAt(leader, 4), "2") << "The entry before the first must keep its term.";
   EXPECT_EQ(termAt(leader, 5), "3") << "The first stored entry must keep its own term.";
   EXPECT_EQ(termAt(leader, 6), "3") << "The last stored entry must keep its own term.";
-  EXPECT_EQ(termAt(leader, 3), "Compacted") << "Entry 3 is gone, and so is its term.";
-  EXPECT_EQ(termAt(leader, 7), "Unavailable") << "The log does not have entry 7 yet.";
+  EXPECT_EQ(termAt(leader, 3), "Compacted")
+      << "Entry 3 is gone, so the result must be Compacted.";
+  EXPECT_EQ(termAt(leader, 7), "Unavailable")
+      << "The log ends at 6, so entry 7 must be Unavailable.";
   EXPECT_FALSE(node3.applySnapshot(*leader.snapshot()));
   EXPECT_EQ(termAt(node3, 4), "2") << "A log without entries must also know that term.";
 }
@@ -212,8 +213,10 @@ TEST_F(Repair, KnowsOneTermMoreThanItHasEntries) {
 TEST_F(Repair, KnowsTheDummyEntryWhereverTheSnapshotIs) {
   EXPECT_EQ(termAt(leader, 0), "0") << "A new storage must have the dummy entry 0/t0.";
   snapshotAndCompact(leader, 6, 4);
-  EXPECT_EQ(termAt(leader, 2), "1") << "The last discarded entry was 2/t1.";
-  EXPECT_EQ(termAt(leader, 1), "Compacted") << "No term is known before the dummy entry.";
+  EXPECT_EQ(termAt(leader, 2), "1")
+      << "The last discarded entry, 2/t1, must keep its term.";
+  EXPECT_EQ(termAt(leader, 1), "Compacted")
+      << "An index before the dummy entry must be Compacted.";
   EXPECT_EQ(termAt(leader, 3), "2") << "An entry that was kept must have its own term.";
   EXPECT_FALSE(leader.compact(4));
   EXPECT_EQ(termAt(leader, 4), "2") << "The dummy entry must move with each compaction.";

@@ -279,11 +279,10 @@ struct Repair : testing::Test {
     return encoder.take();
   }
 
-  // Decodes a last segment. Returns the size of each record's data, and how decoding
-  // ends.
-  static std::string decoded(const std::string& frames) {
+  // Decodes a segment. Returns the size of each record's data, and how decoding ends.
+  static std::string decoded(const std::string& frames, bool isLast = true) {
     wal::Decoder decoder;
-    decoder.open(frames + std::string(2 * fs::kSector, '\0'), true);
+    decoder.open(frames + std::string(2 * fs::kSector, '\0'), isLast);
     std::string sizes;
     for (int i = 0; i < 10; ++i) {
       const auto record = decoder.decode();
@@ -318,6 +317,11 @@ TEST_F(Repair, RejectsAWrongChecksum) {
   EXPECT_TRUE(
       std::set<std::string>({"3 torn", "3 corrupted"}).contains(decoded(first + third)))
       << "a record whose predecessor is missing must cause an error";
+  changed = second;
+  changed[changed.rfind("de") - 1] ^= 0x10;  // the length of the data
+  EXPECT_TRUE(
+      std::set<std::string>({"3 torn", "3 corrupted"}).contains(decoded(first + changed)))
+      << "a record that does not parse must still cause an error";
 }
 
 TEST_F(Repair, ReportsATornRecordAsUnfinished) {
@@ -339,6 +343,19 @@ TEST_F(Repair, StopsAtARecordWithoutAPieceOfZeros) {
         << "a flipped bit must not look like a torn write, even if the record does not "
            "parse";
   }
+}
+
+TEST_F(Repair, StopsAtAHoleInAnEarlierSegment) {
+  EXPECT_EQ(decoded(frame(std::string(600, 'a')).substr(0, fs::kSector), false),
+            "corrupted")
+      << "only the last segment can be torn, so a hole elsewhere must stop the node";
+}
+
+TEST_F(Repair, ReportsAFailedSyncOfTheZeros) {
+  MemoryDisk disk = without({0});
+  disk.failNextSync();
+  wal::Contents found;
+  EXPECT_FALSE(recover(disk, found)) << "the WAL must not open if the sync has failed";
 }
 
 TEST_F(Repair, LeavesOnlyZerosAfterTheLastValidRecord) {
