@@ -19,12 +19,13 @@ function recordErrors() {
   addEventListener("unhandledrejection", ({ reason }) => record(reason));
 }
 
-async function relay(root, { hasStyles }) {
+async function relay(root, { hasStyles = true, hasCompiler = false }) {
   const server = createServer((request, response) => {
     const url = new URL(request.url.slice(1), root);
     const send = (status, type, body) =>
       response.writeHead(status, { "Content-Type": `text/${type}; charset=utf-8` }).end(body);
     if (url.pathname.endsWith(".css") && !hasStyles) return send(200, "css", "");
+    if (url.pathname.endsWith("/compiler.json") && !hasCompiler) return send(404, "plain", "");
     if (url.pathname.endsWith(`/${MADE_UP}.js`))
       return send(200, "javascript", `BOOK_ETCD = ${JSON.stringify({ [MADE_UP]: GO })}`);
     get(url, async (original) => {
@@ -43,8 +44,12 @@ async function relay(root, { hasStyles }) {
   return `http://127.0.0.1:${server.address().port}/`;
 }
 
-/** Returns the two new addresses of the site at `root`: with its styles, and without them. */
+/**
+ * Returns new addresses of the site at `root`. `styled` and `bare` lack the compiler, which every
+ * editor would start at a cost of many CPU seconds, and `bare` also lacks the style sheets.
+ */
 export const relays = async (root) => ({
-  styled: await relay(root, { hasStyles: true }),
+  whole: await relay(root, { hasCompiler: true }),
+  styled: await relay(root, {}),
   bare: await relay(root, { hasStyles: false }),
 });

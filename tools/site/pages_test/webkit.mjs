@@ -17,13 +17,13 @@ const [site, ...wanted] = process.argv.slice(2);
 const roots = await relays(site);
 const tab = await WebKit.start();
 const checks = checker(wanted, () => tab.end());
-const open = (page) => tab.goTo(roots.styled + page);
+const open = (page) => tab.goTo(roots.whole + page);
 const seen = (selector) => tab.until(exists, PATIENCE, selector);
 
-/** A script error on any page of the check fails it. */
-const check = (name, body) =>
+/** A script error on any page of the check fails it. The errors are stored for each address. */
+const check = (name, root, body) =>
   checks.check(`webkit: ${name}`, async () => {
-    await open("404.html");
+    await tab.goTo(`${root}404.html`);
     await tab.run(() => sessionStorage.clear());
     return (await body()) || tab.run(() => sessionStorage.errors);
   });
@@ -51,7 +51,7 @@ function measureRun() {
 // Both widths meet both positions of the switch, one pair in each edition.
 for (const page of longestChapters(process.env.BOOK_SITE))
   for (const edition of ["", "zh/"])
-    await check(`${edition}${page} does not freeze`, () =>
+    await check(`${edition}${page} does not freeze`, roots.styled, () =>
       styleFaults(tab, roots, edition + page, [
         [WIDE, Boolean(edition)],
         [PHONE, !edition],
@@ -60,7 +60,7 @@ for (const page of longestChapters(process.env.BOOK_SITE))
 
 for (const width of [WIDE, PHONE]) {
   const checkAt = (name, body) =>
-    check(`${name}, at ${width} px`, () => tab.wide(width).then(body));
+    check(`${name}, at ${width} px`, roots.whole, () => tab.wide(width).then(body));
 
   await checkAt("a leader that is switched off has a successor", async () => {
     const leader = ".cluster-card.s-leader";
@@ -95,7 +95,7 @@ for (const width of [WIDE, PHONE]) {
   });
 
   await checkAt("the tutorial explains a crash, and accepts the solution", async () => {
-    const it = reader(tab, roots.styled);
+    const it = reader(tab, roots.whole);
     await it.open("store");
     await it.press(".bench-solution button:last-child");
     const solution = await it.saved("store");
