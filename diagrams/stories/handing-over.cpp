@@ -328,5 +328,13 @@ TEST_F(Repair, StartsARealElectionAtOnce) {
   EXPECT_EQ(sent(MsgVote), 2) << "Node 3 must request the votes of both other nodes.";
 }
 
+TEST_F(Repair, BypassesTheLeaseWithoutPreVote) {
+  elect(/*preVote=*/false);
+  deliver(kRequest);
+  settle();
+  EXPECT_EQ(standing(3), "leader in term 2")
+      << "Node 3 must also win if PreVote is off, because CheckQuorum causes the lease.";
+}
+
 }  // namespace
 }  // namespace story

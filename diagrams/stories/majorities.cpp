@@ -133,8 +133,10 @@ TEST(Example, FourVotes) {
     const VoteResult result = kFour.voteResult([&](Index voter) { return votes[voter]; });
     say("node ", id, " votes ", *votes[id] ? "yes, " : "no,  ", --missing,
         " missing: ", toString(result));
-    EXPECT_EQ(toString(result), missing > 1 ? "VotePending" : "VoteLost")
-        << "The election must be open until the second no, and lost from then on.";
+    const std::string expected = missing > 1 ? "VotePending" : "VoteLost";
+    EXPECT_EQ(toString(result), expected)
+        << "After node " << id << "'s vote, the result must be " << expected
+        << ", because the second no decides the election.";
   }
 }
 
@@ -173,14 +175,17 @@ TEST(Repair, FindsTheHighestIndexThatAMajorityHasReached) {
 }
 
 TEST(Repair, DecidesAnElectionAsSoonAsPossible) {
+  ASSERT_EQ(toString(raft::quorum::voteResult(0, 0, 0)), "VoteWon")
+      << "Without voters, the result must still be VoteWon, as in the attempt.";
   for (std::size_t voters = 1; voters <= 6; ++voters) {
     for (std::size_t yes = 0; yes <= voters; ++yes) {
       for (std::size_t no = 0; yes + no <= voters; ++no) {
         const bool isWon = 2 * yes > voters, isLost = 2 * no >= voters;
+        const std::string expected = isWon    ? "VoteWon"
+                                     : isLost ? "VoteLost"
+                                              : "VotePending";
         ASSERT_EQ(toString(raft::quorum::voteResult(voters, yes, voters - yes - no)),
-                  isWon    ? "VoteWon"
-                  : isLost ? "VoteLost"
-                           : "VotePending")
+                  expected)
             << "With " << yes << " yes and " << no << " no of " << voters
             << " possible votes, the result must say that the candidate "
             << (isWon    ? "has won."

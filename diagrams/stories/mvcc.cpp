@@ -344,5 +344,13 @@ TEST(Repair, RemovesOnlyWhatNoReadNeeds) {
       << "The removed changes must also leave the key index.";
 }
 
+TEST(Repair, KeepsEveryTombstoneOfTheCompactionRevision) {
+  Store store = storeAt(5);
+  store.deleteRange(kAll);
+  EXPECT_FALSE(store.compact(6));
+  EXPECT_EQ(records(store), "tombstone at 6, tombstone at 6")
+      << "A compaction at 6 must keep every tombstone at 6, whatever its sub revision.";
+}
+
 }  // namespace
 }  // namespace story
