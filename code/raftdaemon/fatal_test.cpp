@@ -1,8 +1,6 @@
 #include "raftdaemon/fatal.hpp"
 
 #include <gtest/gtest.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include <cerrno>
 #include <functional>
@@ -10,8 +8,6 @@
 #include <thread>
 #include <utility>
 
-#include "raftdaemon/child_process_test.hpp"
-#include "raftdaemon/permissions.hpp"
 #include "wal/error.hpp"
 
 namespace raftdaemon {
@@ -31,27 +27,6 @@ TEST(Refusal, NamesARemedyForEachExhaustedResource) {
     EXPECT_NE(remedyFor(why).find(words), std::string::npos) << why;
   }
   EXPECT_EQ(raftdaemon::remedyFor(wal::Errc::CrcMismatch, "otherwise"), "otherwise");
-}
-
-TEST(Refusal, NamesAFileThatThisUserCannotOpen) {
-  const auto printRemedies = [] {
-    test::writeFile("d/open");
-    test::writeFile("d/lost+found/file");
-    for (const char* each : {".", "d", "d/open"}) ::chmod(each, ACCESSPERMS);
-    const auto printAsUser = [] {
-      const bool isRoot = ::geteuid() == 0;  // root can open every file
-      RAFT_CHECK(!isRoot || ::seteuid(65534) == 0, "root can become another user");
-      test::print(remedyForFilesIn("d", {EACCES, std::generic_category()}, ""));
-      RAFT_CHECK(!isRoot || ::seteuid(0) == 0, "the real user is still root");
-    };
-    printAsUser();
-    test::writeFile("d/1.snap");
-    ::chmod("d/1.snap", S_IRUSR);
-    printAsUser();
-  };
-  test::expectLike(test::outcomeOf(printRemedies),
-                   "returned: give this user write access *\n"
-                   "this user cannot open files such as d/1.snap; *`chown -R * d/ *");
 }
 
 // An old copy lacks the member's later votes and entries, and a cluster's only member has

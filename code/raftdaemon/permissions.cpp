@@ -1,4 +1,4 @@
-// Tested by raftdaemon/fatal_test.cpp.
+// Tested by raftdaemon/permissions_test.cpp.
 #include "raftdaemon/permissions.hpp"
 
 #include <unistd.h>

@@ -1,5 +1,5 @@
 // Finds the file of a data directory that this user cannot open, as after a run as root.
-// Tested by raftdaemon/fatal_test.cpp.
+// Tested by raftdaemon/permissions_test.cpp.
 #pragma once
 
 #include <string>
