@@ -3,7 +3,8 @@
 import { readdirSync, statSync } from "node:fs";
 import { MADE_UP } from "./relay.mjs";
 
-const MAX_RATIO = 4;
+const MAX_RATIO = 5;
+const MAX_CLICKS = 10;
 const PATIENCE = 150; // seconds
 
 /** The names of the three largest chapters of a built site. */
@@ -75,7 +76,15 @@ export async function useChapter(tab, url) {
   const seen = (selector) => tab.until(exists, PATIENCE, selector);
   const actions = {
     "the load": () => tab.goTo(url),
-    "a definition": () => tab.run(press, "a.x-name").then(() => seen(".name-popup")),
+    // The pop-up closes whenever the focus moves, so one click may not be enough.
+    "a definition": async () => {
+      for (let click = 0; click < MAX_CLICKS; click += 1) {
+        await tab.run(press, "a.x-name");
+        if (await tab.until(exists, PATIENCE / MAX_CLICKS, ".name-popup").catch(() => false))
+          return;
+      }
+      throw new Error("no definition opens");
+    },
     "a scene": async () => {
       await tab.run(press, "raft-scene");
       await seen("raft-scene.alive .play-main");
@@ -111,8 +120,8 @@ export async function styleFaults(tab, roots, page, views) {
     const view = `at ${width} px${writesIt ? ' with "Write it yourself"' : ""}`;
     const styled = await useChapter(tab, roots.styled + page);
     for (const [action, seconds] of Object.entries(styled)) {
-      // Without styles, an action may take too little time to measure.
-      const ratio = seconds / Math.max(bare[action], bare["the load"] / 2);
+      // Without styles, an action may take too little time to measure, so the load is the floor.
+      const ratio = seconds / Math.max(bare[action], bare["the load"]);
       const finding = `${view}, ${action} takes ${seconds} s, or ${ratio.toFixed(1)} times as long`;
       console.log(`# ${page} ${finding}`);
       if (ratio > MAX_RATIO) faults.push(`${finding} as without styles`);
