@@ -18,11 +18,14 @@ export function longestChapters(site) {
 // These functions run in the page.
 export const exists = (selector) => Boolean(document.querySelector(selector));
 
+/** Returns whether the page has the element. */
 export function press(selector) {
   const element = document.querySelector(selector);
+  if (!element) return false;
   for (let at = element; at; at = at.parentElement) if (at.matches("details")) at.open = true;
   element.scrollIntoView({ behavior: "instant", block: "center" });
   element.dispatchEvent(new MouseEvent("click", { bubbles: true, cancelable: true, detail: 1 }));
+  return true;
 }
 
 async function openSource(madeUp) {
@@ -74,26 +77,26 @@ function answersShown() {
 /** Loads a chapter and uses it. Returns the seconds of each action. */
 export async function useChapter(tab, url) {
   const seen = (selector) => tab.until(exists, PATIENCE, selector);
+  const click = (selector) => tab.until(press, PATIENCE, selector);
   const actions = {
     "the load": () => tab.goTo(url),
     // The pop-up closes whenever the focus moves, so one click may not be enough.
     "a definition": async () => {
-      for (let click = 0; click < MAX_CLICKS; click += 1) {
-        await tab.run(press, "a.x-name");
+      for (let count = 0; count < MAX_CLICKS; count += 1) {
+        await click("a.x-name");
         if (await tab.until(exists, PATIENCE / MAX_CLICKS, ".name-popup").catch(() => false))
           return;
       }
       throw new Error("no definition opens");
     },
     "a scene": async () => {
-      await tab.run(press, "raft-scene");
-      await seen("raft-scene.alive .play-main");
-      await tab.run(press, "raft-scene.alive .play-main");
+      await click("raft-scene");
+      await click("raft-scene.alive .play-main");
       await seen("raft-scene.alive input[type=range]");
       await tab.run(playScene);
     },
     "etcd's source": () => tab.run(openSource, MADE_UP).then(() => seen(".pane .is-marked")),
-    "an editor": () => tab.run(press, ".ex-offer button").then(() => seen(".cm-content")),
+    "an editor": () => click(".ex-offer button").then(() => seen(".cm-content")),
     typing: () => tab.run(type, "typed"),
   };
   const seconds = {};

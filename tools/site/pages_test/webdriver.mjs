@@ -72,8 +72,12 @@ export class WebKit extends Tab {
     await this.until((wanted) => innerWidth === wanted, 30, width);
   }
 
-  goTo(url) {
-    return this.send("/url", { url });
+  /** Checks the result itself, because a command that follows too soon would reach the old page. */
+  async goTo(url) {
+    await this.send("/url", { url });
+    const isLoaded = (wanted) =>
+      location.pathname === new URL(wanted).pathname && document.readyState === "complete";
+    await this.until(isLoaded, TIMEOUT_MS / 1000, url);
   }
 
   evaluate(expression) {

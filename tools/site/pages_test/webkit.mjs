@@ -67,7 +67,7 @@ for (const width of [WIDE, PHONE]) {
     await open("index.html");
     await seen(`${leader} [data-does=power]`);
     const old = await tab.run((card) => document.querySelector(card).dataset.node, leader);
-    await tab.run(press, `${leader} [data-does=power]`);
+    await tab.until(press, PATIENCE, `${leader} [data-does=power]`);
     await seen(`${leader}:not([data-node="${old}"])`);
   });
 
