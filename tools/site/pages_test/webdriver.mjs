@@ -1,5 +1,5 @@
-// A tab of WebKitGTK, through standard WebDriver. Debian's build has neither WebDriver BiDi nor a
-// headless mode, so the browser runs on a display of Xvfb.
+// A tab of WebKitGTK, through standard WebDriver. The browser needs a display, which Xvfb
+// provides.
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
