@@ -63,9 +63,11 @@ static void recordPicture(const std::string& name, Json picture, const Extras& e
 }
 
 // The recorder inserts a call of this function in each function that has an attempt.
+// STORY_ATTEMPT has the names of the chosen attempts, separated by spaces.
 bool isAttempt(const char* name) {
   const char* chosen = std::getenv("STORY_ATTEMPT");
-  return chosen != nullptr && std::string_view(chosen) == name;
+  return chosen != nullptr &&
+         text(" ", chosen, " ").find(text(" ", name, " ")) != std::string::npos;
 }
 
 static std::map<std::string, std::vector<std::string>> executions;

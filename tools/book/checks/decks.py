@@ -144,12 +144,12 @@ def _bugs(page: Any, deck: Any) -> Iterator[str]:
 
 
 def _attempts(page: Any, deck: Any) -> Iterator[str]:
-    slides, kinds = deck.xpath("//div/section"), _kinds(deck)
+    slides = deck.xpath("//div/section")
     for name in page.xpath("//figure[contains(@class, 'x-attempt')]/@id"):
         shown = [at for at, slide in enumerate(slides) if slide.xpath(f"div/*[@id='{name}']")]
         harms = [at for at, slide in enumerate(slides) if slide.find_class(name)]
-        if harms and not (shown and {"ask", "check"} & set(kinds[shown[0] : harms[0]])):
-            yield f"must show {name} and ask a question before it shows that attempt's outcome"
+        if harms and not (shown and shown[0] < harms[0]):
+            yield f"must show {name} before it shows that attempt's outcome: write an on-slide"
 
 
 def _go(page: Any, deck: Any) -> Iterator[str]:

@@ -55,5 +55,5 @@ def _bodies(previous: Stage, stage: Stage) -> list[str]:
         function.body
         for path, text in workspace.tree(stage.name).items()
         for function in stubbing.new_functions(path, text, before.get(path, "")).values()
-        if essentials.includes(stage, path, function)
+        if essentials.includes(stage, function)
     ]

@@ -289,7 +289,12 @@ def example(
         None, metavar="[RUN]", show_default=False, help="One run of the example. Default: all."
     ),
     attempt: Optional[str] = typer.Option(
-        None, metavar="NAME", show_default=False, help="Use one of the chapter's attempts."
+        None,
+        "--attempt",
+        "--version",
+        metavar="NAME",
+        show_default=False,
+        help="Use one of the chapter's attempts or intermediate versions.",
     ),
     tree: Optional[Path] = typer.Option(
         None,

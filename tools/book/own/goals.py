@@ -117,7 +117,7 @@ def _exercised(introduced: Stage, test: testcases.Test | None, now: Stage) -> li
     for path, text in tree.items():
         for one in stubbing.new_functions(path, text, before.get(path, "")).values():
             new.append((path, one.name))
-            if essentials.includes(introduced, path, one):
+            if essentials.includes(introduced, one):
                 taught.append((path, one.name))
     if not test:
         return taught or new

@@ -15,22 +15,21 @@ from docutils.nodes import make_id
 from book.common.paths import ROOT
 from book.common.ports import BOOK_PORT
 from weave import story
-from weave.pages import excerpts, rst
+from weave.pages import coverage, excerpts, rst
 from weave.story import Chapter, Stage
 
 HEADING = re.compile(r"^(\S.*)\n(?:={3,}|-{3,}|\^{3,})$", re.MULTILINE)
+FINISHED = "finished-"  # begins the anchor of a fold that shows and explains a finished function
 SPEC = re.compile(r"(?P<name>.*?)(?:\(.*\))?(?:\[.*\])?(?:@(?P<file>\S+))?")
 
 
 @dataclass(frozen=True)
 class Passage:
-    """A section of a chapter. `names` are the identifiers that its text mentions, and `position` is
-    its place in the book."""
+    """A section, or a finished function's fold. `position` is its place in the book."""
 
     position: tuple[int, int]
     title: str
     address: str
-    names: frozenset[str]
 
 
 @dataclass(frozen=True)
@@ -40,7 +39,8 @@ class Excerpt:
     name: str
     file: str  # the end of the file's path, if the directive gives one
     without: frozenset[str]
-    folded: bool
+    folded: bool  # and without an explanation
+    is_part: bool
     passage: Passage
 
 
@@ -60,7 +60,7 @@ def find(stage: Stage, path: str, function: str, verb: str = "newborn") -> Excer
     if not path.endswith(".hpp"):  # a class's excerpt only declares what a source file defines
         in_class = [replace(one, folded=True) for one in in_class]
     closest = named or in_file or in_class
-    return min(closest, key=lambda one: one.folded) if closest else None
+    return min(closest, key=lambda one: (one.is_part, one.folded)) if closest else None
 
 
 def find_introduction(stage: Stage, path: str, function: str) -> Passage | None:
@@ -83,36 +83,37 @@ def _excerpts(stage: str, verb: str) -> list[Excerpt]:
     found = []
     for chapter in outline.chapters_of(outline.stage(stage)):
         page = rst.read(ROOT / chapter.page, ROOT)
-        sections = _sections(chapter, page)
-        folds = [(one.line, one.end_line) for one in page.directives if one.name == "fold"]
+        sections = _sections(chapter)
+        folds = [one for one in page.directives if one.name == "fold"]
         default = outline.stages_of(chapter)[-1].name
         for one in page.directives:
             if one.name != verb or one.options.get("stage", default) != stage:
                 continue
             passage = sections[max(line for line in sections if line < one.line)]
-            folded = "fold" in one.options or any(a < one.line <= b for a, b in folds)
+            folded = not coverage.is_unfolded(one, page.directives)
+            for fold in (fold for fold in folds if fold.line < one.line <= fold.end_line):
+                if (anchor := fold.options.get("anchor", "")).startswith(FINISHED):
+                    address = f"{passage.address.partition('#')[0]}#{make_id(anchor)}"
+                    passage, folded = replace(passage, address=address), False
+            is_part = "omit" in one.options or "only" in one.options
             without = frozenset(re.findall(r"\w+", one.options.get("without", "")))
             for spec in filter(None, map(SPEC.fullmatch, excerpts.split(one.argument) or [""])):
-                found.append(Excerpt(spec["name"], spec["file"] or "", without, folded, passage))
+                file = spec["file"] or ""
+                found.append(Excerpt(spec["name"], file, without, folded, is_part, passage))
     return found
 
 
-def _sections(chapter: Chapter, page: rst.Page) -> dict[int, Passage]:
+def _sections(chapter: Chapter) -> dict[int, Passage]:
     """Returns the chapter's sections by the number of their first line."""
     text = (ROOT / chapter.page).read_text(encoding="utf-8")
     titles = {text.count("\n", 0, one.start()) + 1: one[1] for one in HEADING.finditer(text)}
-    mentions = [(one.line, one.text) for one in page.literals]
-    mentions += [(one.line, one.target) for one in page.roles if one.name == "sym"]
     address = f"http://127.0.0.1:{BOOK_PORT}/{chapter.page.removesuffix('.rst')}.html"
     sections = {}
-    for first, end in zip(titles, [*list(titles)[1:], text.count("\n") + 2], strict=True):
+    for first in titles:
         title = rst.plain(titles[first]).strip() if "`" in titles[first] else titles[first]
-        words = " ".join(mention for line, mention in mentions if first <= line < end)
-        names = frozenset(re.findall(r"\w+", words))
         sections[first] = Passage(
             (chapter.number, first),
             f'chapter {chapter.number}, "{chapter.title.partition(":")[0]}", section "{title}"',
             f"{address}#{make_id(title)}",
-            names,
         )
     return sections

@@ -58,7 +58,7 @@ def handed_out(
         names = {
             name
             for name, one in new.items()
-            if not only_essentials or essentials.includes(stage, path, one)
+            if not only_essentials or essentials.includes(stage, one)
         }
         if names and known:
             names &= stubbing.new_names(path, text, known.get(path, ""))

@@ -23,7 +23,7 @@ MAX_LINES = 200  # of one run, because a reader's code may print without end
 def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) -> bool:
     """Prints one run, or all of them. Returns False if one goes wrong without an attempt."""
     if attempt and tree:
-        raise Refusal("--attempt and --tree both choose the code", "pass only one of them")
+        raise Refusal("--tree replaces the attempt or version", "pass only one of them")
     history = History()
     sources = {c.slug: story_program.SOURCES / f"{c.slug}.cpp" for c in history.story.chapters}
     texts = {slug: path.read_text("utf-8") for slug, path in sources.items() if path.exists()}
@@ -33,7 +33,8 @@ def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) 
     story, stage = texts[slug], history.story.stages_of(slug)[-1]
     tests, known = story_program.runs(story), attempts.of_chapter(history, slug)
     chosen = [_choice("run", run, tests)] if run else list(tests)
-    attempt = _choice("attempt", attempt, [one.name for one in known]) if attempt else ""
+    active = {one.name: one.active for one in known}
+    attempt = active[_choice("attempt or version", attempt, active)] if attempt else ""
     code = story_program.needed_files(history.tree(stage), story)
     edited: dict[str, str] = {}  # the reader's paths of the files that differ from the book's
     if tree:

@@ -26,10 +26,10 @@ def record(
     tests = {"": "-Example.*"} | story_program.runs(story)
     plays: Plays = {}
 
-    def play(run: str, attempt: str = "", harm: str | None = None) -> None:
+    def play(run: str, attempt: str = "", active: str = "", harm: str | None = None) -> None:
         if run not in tests:
             raise Refusal(f"{source.name} has no run {run}", f"correct the attempt {attempt}")
-        played = plays[run, attempt] = story_program.play(where, tests[run], attempt)
+        played = plays[run, attempt] = story_program.play(where, tests[run], active)
         if problem := _problem(played, harm, plays[run, ""]):
             details = "\n".join([*played.lines, *played.failures])
             what = f"{source.name}: {run or 'the story'} with {attempt or 'the real code'}"
@@ -39,7 +39,7 @@ def record(
         play(run)
     for attempt in attempts:
         for run in (*attempt.passes, *attempt.harms):
-            play(run, attempt.name, attempt.harms.get(run))
+            play(run, attempt.name, attempt.active, attempt.harms.get(run))
     return _recording(plays)
 
 

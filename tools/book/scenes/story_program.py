@@ -31,6 +31,15 @@ LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|orac
 PARTIAL_MODULES = ("backend", "etcdserver", "grpc", "kv", "rafthttp", "raftnet", "server", "sim")
 # The server's Driver reaches their headers without calling them, and they would bring all of TLS.
 NETWORK_SOURCES = ("code/rafthttp/http.cpp", "code/server/membership/identity.cpp")
+# A story's comment that names further sources, each by the beginning of its path below code/.
+LINKS = re.compile(r"^// Links: (.+)", re.MULTILINE)
+LIBRARIES = {
+    "<gmock/": "-lgmock",
+    "<httplib.h>": "-lcpp-httplib",
+    "<nghttp2/": "-lnghttp2",
+    "<openssl/": "-lssl -lcrypto",
+    "<zlib.h>": "-lz",
+}
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
 LINE = re.compile(rf"\bconst Line \w+\s*\{{((?:{LITERAL}|[^\"}}])*)\}}")
@@ -107,13 +116,13 @@ def build(
     for unit in units:
         run(*launcher, compiler, *flags, "-c", unit, "-o", f"{unit}.o")
     # A function that the story never calls may refer to sources or libraries that are absent.
-    gmock = ["-lgmock"] if any("<gmock/" in text for text in files.values()) else []
-    link = ["-Wl,--gc-sections", *gmock, "-lgtest", "-pthread", "-no-pie"]
+    used = (LIBRARIES[name] for name in LIBRARIES if any(name in text for text in files.values()))
+    link = ["-Wl,--gc-sections", *" ".join(used).split(), "-lgtest", "-pthread", "-no-pie"]
     run(compiler, *(f"{unit}.o" for unit in units), *link, "-o", "story")
 
 
 def play(where: Path, tests: str, attempt: str = "") -> Played:
-    """Runs the tests that a GoogleTest filter selects, with one attempt or with the real code."""
+    """Runs the tests that a GoogleTest filter selects, with some attempts or the real code."""
     command = ["./story", f"--gtest_filter={tests}"]
     done = process.run(
         command,
@@ -134,10 +143,13 @@ def play(where: Path, tests: str, attempt: str = "") -> Played:
 
 
 def needed_files(tree: Mapping[str, str], story: str) -> dict[str, str]:
-    """Returns the headers that the story reaches, and the sources of those headers' modules."""
-    library = [n for n in tree if LIBRARY_SOURCE.fullmatch(n) and n not in NETWORK_SOURCES]
-    needed: dict[str, str] = {}
-    unread = [story]
+    """Returns the sources that the story links, the headers that it reaches, and the sources of
+    those headers' modules."""
+    library = [name for name in tree if LIBRARY_SOURCE.fullmatch(name)]
+    linked = tuple(f"code/{prefix}" for prefix in " ".join(LINKS.findall(story)).split())
+    needed = {name: tree[name] for name in library if name.startswith(linked)}
+    library = [name for name in library if name not in NETWORK_SOURCES]
+    unread = [story, *needed.values()]
     while unread:
         for header in INCLUDE.findall(unread.pop()):
             if (SOURCES / header).exists():

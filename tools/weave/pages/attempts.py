@@ -1,4 +1,6 @@
-"""Reads a chapter's attempts: plausible but wrong bodies for functions of its last stage.
+"""Reads a chapter's attempts: other bodies for functions of its last stage.
+
+An attempt is plausible but wrong, unless it is a *version*, which is correct as far as it goes.
 
 docs/contributing/stories.rst describes the file, and book/scenes/stories.py runs the attempts.
 """
@@ -27,18 +29,26 @@ class Attempt:
     stage: Stage
     symbol: Symbol
     real: list[str]  # the lines of the book's definition, with its comment
-    previous: Attempt | None  # the last attempt at the same function
+    previous: Attempt | None  # the last attempt or version of the same function
     body: str
-    harms: dict[str, str]  # for each run that goes wrong, a piece of its output
+    harms: dict[str, str] = field(default_factory=dict)  # by run, a piece of the wrong output
     passes: list[str] = field(default_factory=list)
     requires: list[str] = field(default_factory=list)
     repair: str = ""
     wrong: list[str] = field(default_factory=list)
     overlaps: dict[str, str] = field(default_factory=dict)
+    version: bool = False
+    together: list[str] = field(default_factory=list)  # versions of other functions
 
     @property
-    def number(self) -> int:
-        return self.previous.number + 1 if self.previous else 1
+    def active(self) -> str:
+        """The names of the bodies that replace the book's in a run, separated by spaces."""
+        return " ".join([self.name, *self.together])
+
+    def number_in(self, chapter: list[Attempt]) -> int | None:
+        """Counts the wrong attempts at the function. The only one has no number."""
+        wrong = [one.name for one in chapter if one.symbol == self.symbol and not one.version]
+        return wrong.index(self.name) + 1 if len(wrong) > 1 and not self.version else None
 
     @property
     def required(self) -> list[str]:
@@ -73,8 +83,11 @@ def of_chapter(history: History, slug: str) -> list[Attempt]:
     stage = history.story.stages_of(slug)[-1]
     try:
         for name, keys in tomllib.loads(path.read_text(encoding="utf-8-sig")).items():
-            if not (NAME.fullmatch(name) and "symbol" in keys and keys.get("harms")):
-                raise ValueError(f"[{name}] needs a name like no-check, a symbol and harms")
+            runs = "passes" if keys.get("version") else "harms"
+            if not (NAME.fullmatch(name) and "symbol" in keys and keys.get(runs)):
+                raise ValueError(f"[{name}] needs a name like no-check, a symbol and {runs}")
+            if keys.get("version") and "requires" in keys:
+                raise ValueError(f"[{name}] is a version, so it has nothing to repair")
             if ("requires" in keys) != ("repair" in keys):
                 raise ValueError(f"[{name}] needs both requires and repair, or neither")
             symbol = history.index(stage).find(keys.pop("symbol"))
@@ -82,10 +95,20 @@ def of_chapter(history: History, slug: str) -> list[Attempt]:
             real = lines[symbol.first_line - 1 : symbol.last_line]
             previous = next((one for one in reversed(found) if one.symbol == symbol), None)
             found.append(Attempt(name, stage, symbol, real, previous, **keys))
+        for one in found:
+            _check_together(one, found)
     except (ValueError, TypeError) as error:
         remedy = "see docs/contributing/stories.rst"
         raise WeaveError(file_of(slug), None, str(error), remedy) from None
     return found
+
+
+def _check_together(attempt: Attempt, known: list[Attempt]) -> None:
+    others = {one.symbol for one in known if one.version and one.name in attempt.together}
+    if len(others - {attempt.symbol}) != len(attempt.together):
+        raise ValueError(f"[{attempt.name}] can run together only with versions of other functions")
+    if attempt.together and attempt.requires:
+        raise ValueError(f"[{attempt.name}] cannot have both requires and together")
 
 
 def named(history: History, slug: str, name: str) -> Attempt:

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from dataclasses import dataclass, field
 from functools import lru_cache
 from itertools import groupby
@@ -14,6 +15,7 @@ from weave.trees.diff import ELIDED, REMOVED, Row
 from weave.trees.history import History
 
 Line = tuple[str, int]  # ("new" or "old", number)
+FOLDS = ("fold", "background")
 
 
 def exempt(file: str) -> bool:
@@ -42,6 +44,8 @@ def excerpt_of(
             fold=directive.options.get("fold"),
             caption=directive.options.get("caption", ""),
             fold_comments=directive.options.get("fold-comments", ""),
+            only=directive.options.get("only", ""),
+            omit=directive.options.get("omit", ""),
         )
     except WeaveError as error:
         raise error.at(directive.file, directive.line) from None
@@ -153,6 +157,32 @@ def recalled_from(history: History, excerpt: excerpts.Excerpt, here: Chapter) ->
         lines = {row.old for row in rows if row.old and row.text.strip(" {};")}
         stage = history.previous(stage)
     return None
+
+
+def is_unfolded(directive: rst.Directive, page: list[rst.Directive]) -> bool:
+    """Whether a reader sees the content of `directive` without opening a fold of the page."""
+    folds = (one for one in page if one.name in FOLDS)
+    return "fold" not in directive.options and not any(
+        one.line <= directive.line <= one.end_line for one in folds
+    )
+
+
+def shows_open(history: History, chapter: Chapter, excerpt: excerpts.Excerpt) -> bool:
+    """Whether the chapter has an unfolded listing of each symbol of the excerpt, or of its file."""
+    page = rst.read(history.root / chapter.page, history.root).directives
+    names = {
+        re.split(r"[(@#]", name)[0]
+        for one in page
+        if one.name in excerpts.VERBS and is_unfolded(one, page)
+        if not {"omit", "only"} & one.options.keys()
+        for name in excerpts.split(one.argument)
+    }
+    # The listing of a class includes the members that its header defines.
+    end = "::" if excerpt.file.endswith(".hpp") else "::$"
+    return excerpt.file in names or all(
+        any(f"::{name}{end}" in f"::{scope}::$" for name in names)
+        for scope in excerpt.scopes or [""]
+    )
 
 
 def check(chapter: Chapter, history: History) -> list[WeaveError]:

@@ -10,8 +10,9 @@ from __future__ import annotations
 
 import re
 from dataclasses import dataclass, field, replace
-from itertools import takewhile
+from itertools import accumulate, groupby, takewhile
 
+from weave.cpp import lexer
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError, did_you_mean
 from weave.pages import folded_comments
@@ -23,6 +24,7 @@ VERBS = ("newborn", "grow", "recall", "retire")
 LIMIT = 70  # new lines in one unfolded excerpt: as many as a function may have
 FAR = 3  # context lines kept beside a change
 CLOSING = re.compile(r"\s*\}[});,]*\s*(//.*)?")
+ACCESS = re.compile(r" *(public|protected|private):")
 Ranges = list[tuple[int, int]]
 
 
@@ -45,6 +47,8 @@ class Excerpt:
     cuts: list[Row] = field(default_factory=list)  # the rows that prose follows
     marked: frozenset[Row] = frozenset()  # the highlighted rows
     recalled_from: int | None = None  # a chapter's number
+    was_open: bool = True  # whether that chapter shows the recalled code outside its folds
+    is_part: bool = False  # whether lines are left to a later listing
 
     def displayed(self) -> set[tuple[str, int]]:
         """The changed lines that this shows: ("new" or "old", number)."""
@@ -92,6 +96,8 @@ def build(
     fold: str | None = None,
     caption: str = "",
     fold_comments: str = "",
+    only: str = "",
+    omit: str = "",
 ) -> Excerpt:
     """The excerpt that a directive asks for, or a WeaveError."""
     targets = [_resolve(history, verb, name, stage) for name in split(argument)]
@@ -106,6 +112,9 @@ def build(
     _agree(history, verb, targets, stage)
     rows = _rows(history, verb, file, stage, targets)
     rows = _without(history, verb, rows, targets, without, stage)
+    if only:
+        rows = _leave_out(rows, _other_members(history, stage, rows, targets, only))
+    rows = _leave_out(rows, {row for choice in omit.splitlines() for row in _whole(rows, choice)})
     added, removed = counts([row for row in rows if row.changed])
     if verb in ("grow", "newborn") and not added + removed:
         raise WeaveError(
@@ -140,6 +149,7 @@ def build(
         removed,
         [s for t in targets for s in t.symbols],
         folded_comments.select(rows, fold_comments),
+        is_part=bool(only or omit),
     )
 
 
@@ -363,6 +373,48 @@ def _without(
             out[-1] = replace(out[-1], text=", ".join(names))
         else:
             out.append(Row(ELIDED, row.old, row.new, name))
+    return out
+
+
+def _other_members(
+    history: History, stage: Stage, rows: list[Row], targets: list[_Target], only: str
+) -> set[Row]:
+    """Returns the rows of the classes' bodies that belong to none of the members in `only`."""
+    outer = [s for t in targets for s in t.symbols]
+    if not outer:
+        raise WeaveError("", None, ":only: needs a class", "name the class instead of its file")
+    kept = [s for name in split(only) for s in _nested(history, stage, outer, name)]
+    return {
+        row
+        for row in rows
+        if not row.new or any(s.line < row.new < s.last_line for s in outer)
+        if not any(s.holds(row.new or 0) for s in kept) and not ACCESS.fullmatch(row.text)
+    }
+
+
+def _whole(rows: list[Row], choice: str) -> list[Row]:
+    """Returns the rows of a choice, which must not govern any line outside it."""
+    found = rows_between(rows, choice)
+    below = next((row.text for row in rows[rows.index(found[-1]) + 1 :]), "")
+    code = lexer.neutral("\n".join(row.text for row in found if row.kind != REMOVED)).strip()
+    depths = [0, *accumulate((char in "{(") - (char in ")}") for char in code)]
+    if min(depths) < 0 or depths[-1] or code[-1:] not in ";}," or below.strip().startswith("else"):
+        problem = f"“{choice.strip()}” omits only a part of a statement"
+        raise WeaveError("", None, problem, "extend the range to the statement's last line")
+    return found
+
+
+def _leave_out(rows: list[Row], hidden: set[Row]) -> list[Row]:
+    """Replaces each run of hidden rows with a gap that names nothing."""
+    out: list[Row] = []
+    for is_hidden, group in groupby(rows, lambda row: row in hidden):
+        run = list(group)
+        if not is_hidden or not any(row.text.strip() for row in run):
+            out += run
+        elif (before := tidy(out)) and before[-1].kind == ELIDED:
+            out = before
+        else:
+            out.append(Row(ELIDED, run[0].old, run[0].new, ""))
     return out
 
 

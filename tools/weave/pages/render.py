@@ -148,7 +148,10 @@ def _caption(excerpt: Excerpt, source: str, tabs: str) -> str:
     line = '<span class="x-sep" aria-hidden="true"> · </span>'.join(parts)
     if excerpt.recalled_from:
         origin = _("Recalled from chapter {number}", number=excerpt.recalled_from)
+        origin = origin if excerpt.was_open else _("Existing code")
         line = f'<span class="x-badge">{origin}</span> {line}'
+    if excerpt.is_part:
+        line = f'<span class="x-badge">{_("Other lines left out")}</span> {line}'
     words = f'<span class="x-words">{escape(excerpt.caption)}</span>' if excerpt.caption else ""
     return f'<figcaption>{words}<span class="x-where">{line}</span>{tabs}</figcaption>'
 
@@ -183,8 +186,9 @@ def figure(excerpt: Excerpt, history: History, ident: str = "", source: str = ""
     body += "".join(f'<div class="x-prose">{PROSE}</div>{section(piece)}' for piece in pieces)
     tabs = _tabs(ident) if views else ""
     view = "after" if excerpt.verb == "newborn" else "build"  # wholly new code has no marks
+    part = " data-part" * excerpt.is_part
     html = (
-        f'<figure class="excerpt x-{excerpt.verb}" id="{ident}" data-view="{view}" '
+        f'<figure class="excerpt x-{excerpt.verb}" id="{ident}" data-view="{view}"{part} '
         f'data-stage="{excerpt.stage.name}" data-file="{escape(excerpt.file)}">'
         f"{_caption(excerpt, source, tabs)}{body}</figure>"
     )

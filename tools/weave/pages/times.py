@@ -18,9 +18,8 @@ LINES_READ_PER_MINUTE = 20
 LINES_TYPED_PER_MINUTE = 5
 MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
-FOLDS = ("fold", "background")
 AROUND_PROSE = (*excerpts.VERBS, "after")  # only their content is prose
-NOT_PROSE = ("run", "terminal", "attempt", "example", "for-teachers", "on-slide", *FOLDS)
+NOT_PROSE = ("run", "terminal", "attempt", "example", "for-teachers", "on-slide", *coverage.FOLDS)
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
@@ -63,14 +62,6 @@ def minutes_to_read_prose(text: str) -> int:
     return Effort(len(WORD.findall(ON_SLIDE.sub("", prose))), 0, 0, 0).minutes_to_read
 
 
-def is_unfolded(
-    excerpt: excerpts.Excerpt, directive: rst.Directive, page: list[rst.Directive]
-) -> bool:
-    """Whether a reader sees the excerpt of `directive` without opening a fold of the page."""
-    folds = (d for d in page if d.name in FOLDS)
-    return excerpt.fold is None and not any(d.line <= directive.line <= d.end_line for d in folds)
-
-
 def effort(history: History, chapter: Chapter) -> Effort:
     path = history.root / chapter.page
     directives = rst.read(path, history.root).directives
@@ -91,11 +82,14 @@ def effort(history: History, chapter: Chapter) -> Effort:
             continue  # the excerpt's own directive reports the error
         rows = [row for row in excerpt.rows if row.kind != ELIDED and row.text.strip()]
         files.add(excerpt.file)
-        if is_unfolded(excerpt, directive, directives):
+        if coverage.is_unfolded(directive, directives):
             unfolded += len(rows)
-        if excerpt.verb != "recall":
+        if excerpt.verb != "recall" and not excerpt.is_part:
             typed += sum(row.kind == ADDED for row in rows)
-    unfolded += sum(len(one.lines) for one in attempts.of_chapter(history, chapter.slug))
+    shown = [d for d in directives if d.name == "attempt" and coverage.is_unfolded(d, directives)]
+    names = {directive.argument for directive in shown}
+    tried = attempts.of_chapter(history, chapter.slug)
+    unfolded += sum(len(one.lines) for one in tried if one.name in names)
     words = len(WORD.findall("\n".join(lines)))
     commands = sum(directive.name == "run" for directive in directives)
     return Effort(words, unfolded, typed, commands, frozenset(files))

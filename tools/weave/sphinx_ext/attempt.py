@@ -1,8 +1,9 @@
-"""The directives `attempt`, `example` and `repair`: a wrong function, a run, and a button."""
+"""The directives `attempt`, `example` and `repair`: another body, a run, and a button."""
 
 from __future__ import annotations
 
 import textwrap
+from collections.abc import Iterator
 from difflib import SequenceMatcher
 from html import escape
 from typing import ClassVar
@@ -39,19 +40,22 @@ class AttemptDirective(StoryDirective):
         attempt = self.attempt(self.arguments[0])
         base.note_files(self.env, attempt.symbol.file)
         scope = brief([attempt.symbol.qualified])[0]
+        number = attempt.number_in(attempts.of_chapter(base.history(), self.slug))
+        badge = _("Attempt {number}: not the final code", number=number or 0)
+        if not number:
+            badge = _("Correct so far") if attempt.version else _("Attempt: not the final code")
         if task := attempt.withheld_by(self.config.weave_withheld or [], base.history()):
             placeholder = self.yours(task, scope)
             note = _(
-                "Attempt {number} at this function is withheld. The text, the output and the "
-                "questions around this box discuss that code.",
-                number=attempt.number,
+                "This version of the function is withheld. The text, the output and the "
+                "questions around this box discuss that code."
             )
             placeholder += [nodes.Text(" · "), nodes.emphasis("", note)]
             return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
-        badge = _("Attempt {number}: not the final code", number=attempt.number)
+        classes = "excerpt x-attempt" + " x-version" * attempt.version
         html = (
-            f'<figure class="excerpt x-attempt" id="attempt-{attempt.name}" data-view="build">'
+            f'<figure class="{classes}" id="attempt-{attempt.name}" data-view="build">'
             f'<figcaption><span class="x-where"><span class="x-badge">{badge}</span> '
             f'{caption}</span></figcaption><section class="x-code highlight">'
             f'<pre tabindex="0" role="group" aria-label="{escape(scope)}, {badge}">'
@@ -72,14 +76,16 @@ def _code(attempt: attempts.Attempt) -> str:
 
 
 class ExampleDirective(StoryDirective):
-    option_spec: ClassVar = {"attempt": directives.unchanged_required}
+    option_spec: ClassVar = {"attempt": directives.unchanged_required, "no-tree": directives.flag}
 
     def make(self) -> list[nodes.Node]:
         root, run, name = base.history().root, self.arguments[0], self.options.get("attempt", "")
         self.env.note_dependency(str(stories.recording_path(root, self.slug)))
-        harm = self.attempt(name).harms.get(run) if name else None
+        attempt = self.attempt(name) if name else None
+        harm = attempt and attempt.harms.get(run)
         output = stories.output(root, self.slug, run, name)
-        command = f"$ ./book example {self.slug} {run}" + (name and f" --attempt {name}")
+        switch = "--version" if attempt and attempt.version else "--attempt"
+        command = f"$ ./book example {self.slug} {run}" + (name and f" {switch} {name}")
         is_handout = self.config.weave_withheld is not None  # a handout has no ./book
         prompt = [] if is_handout else [command]
         text = "\n".join([*prompt, *output])
@@ -89,14 +95,20 @@ class ExampleDirective(StoryDirective):
         box = nodes.container("", block, classes=["b-run", "b-example"])
         if harm:
             box["classes"] += ["b-harm", f"attempt-{name}"]
-        if not is_handout and self.env.new_serialno("example") == 0:
-            note = _(
-                "Run this in the repository's root. To run your own code instead, edit the tree of "
-                "``./book stage {stage}``, and pass ``--tree practice/stages/{stage}``.",
-                stage=self.stage.name,
-            )
+        if not is_handout and (note := " ".join(self.notes())):
             box += nodes.paragraph("", "", *self.own(note), classes=["b-where"])
         return [box]
+
+    def notes(self) -> Iterator[str]:
+        """Yields each instruction once for a page, below the first run to which it applies."""
+        if self.env.new_serialno("example") == 0:
+            yield _("Run this in the repository's root.")
+        if "no-tree" not in self.options and self.env.new_serialno("example-tree") == 0:
+            yield _(
+                "To run your own code instead, edit the tree of ``./book stage {stage}``, and "
+                "use ``--tree practice/stages/{stage}`` as the only option.",
+                stage=self.stage.name,
+            )
 
 
 class RepairDirective(StoryDirective):

@@ -49,6 +49,8 @@ class ExcerptDirective(base.WeaveDirective):
         "fold": directives.unchanged_required,
         "fold-comments": directives.unchanged_required,
         "without": directives.unchanged,
+        "only": directives.unchanged_required,
+        "omit": directives.unchanged_required,
         "caption": directives.unchanged,
         "logs": directives.flag,
         "mark": directives.unchanged_required,
@@ -66,6 +68,8 @@ class ExcerptDirective(base.WeaveDirective):
             fold=fold and words.text(fold, "title of folded code"),
             caption=words.text(self.options.get("caption", ""), "caption of code"),
             fold_comments=self.options.get("fold-comments", ""),
+            only=self.options.get("only", ""),
+            omit=self.options.get("omit", ""),
         )
         base.note_files(self.env, excerpt.file)
         prose = self.prose(excerpt.rows)
@@ -80,6 +84,8 @@ class ExcerptDirective(base.WeaveDirective):
             excerpt.logs = log_calls.select(excerpt.rows, self.quotations(), needed)
         if self.name == "recall" and self.chapter:
             excerpt.recalled_from = coverage.recalled_from(history, excerpt, self.chapter)
+            origin = excerpt.recalled_from and history.story.chapters[excerpt.recalled_from - 1]
+            excerpt.was_open = not origin or coverage.shows_open(history, origin, excerpt)
         excerpt, tasks = withheld.redact(excerpt, history, self.config.weave_withheld or [])
         if not tasks:
             return [self.figure(excerpt, prose)]

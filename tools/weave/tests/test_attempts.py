@@ -43,11 +43,45 @@ weave_withheld = [Task("Add", "Yours", "index", "", ("base::Counter::add",))]
 """
 
 
-def page(tree, conf=""):
-    tree.write(attempts.file_of("first"), ATTEMPTS)
-    outputs = {"one.forget": {"lines": ["add <b>", "count 0"]}}
+GROWING = """
+[count]
+symbol = "base::Counter::add"
+version = true
+passes = ["one"]
+body = "++n_;"
+
+[forget]
+symbol = "base::Counter::add"
+harms = { one = "count 0" }
+body = "last_ = value;"
+
+[both]
+symbol = "base::Counter::add"
+version = true
+passes = ["one"]
+body = "last_ = value;\\n++n_;"
+"""
+GROWING_PAGE = """
+.. attempt:: count
+
+.. example:: one
+   :attempt: count
+   :no-tree:
+
+.. attempt:: forget
+
+.. example:: one
+   :attempt: forget
+
+.. attempt:: both
+"""
+
+
+def page(tree, conf="", tables=ATTEMPTS, text=PAGE):
+    tree.write(attempts.file_of("first"), tables)
+    outputs = {"one.forget": {"lines": ["add <b>", "count 0"]}, "one.count": {"lines": ["count 1"]}}
     tree.write("diagrams/stories/first.json", json.dumps({"outputs": outputs}))
-    tree.write("chapters/first.rst", tree.read("chapters/first.rst") + PAGE)
+    tree.write("chapters/first.rst", tree.read("chapters/first.rst") + text)
     done = build(tree, conf=conf)
     assert done.returncode == 0, done.stderr
     return tree.read("out/chapters/first.html")
@@ -68,8 +102,37 @@ def test_the_page_highlights_changed_lines_marked_lines_and_the_harm(tree):
 def test_a_handout_withholds_the_attempts_at_a_withheld_function(tree):
     html = page(tree, WITHHELD)
     assert "x-attempt" not in html and "count 0" in html
-    assert "Attempt 2 at this function is withheld" in html
+    assert html.count("This version of the function is withheld") == 2
     assert "--attempt" not in html and "--tree" not in html and "b-repair" not in html
+
+
+def test_a_version_has_its_own_label_and_output_and_no_number(tree):
+    html = page(tree, "", GROWING, GROWING_PAGE)
+    badges = re.findall(r'x-attempt.*?"x-badge">(.*?)<', html)
+    assert badges == ["Correct so far", "Attempt: not the final code", "Correct so far"]
+    assert lines_of(html, "x-marked") == ["last_ = value;", "++n_;"]
+    assert re.search(r"--version.*?count 1.*?root.*?--attempt.*?--tree", html, re.S)
+    assert html.count("--tree") == 1
+
+
+def test_a_handout_withholds_the_versions_of_a_withheld_function(tree):
+    html = page(tree, WITHHELD, GROWING, GROWING_PAGE)
+    assert "x-version" not in html and html.count("is withheld") == 3
+
+
+@pytest.mark.parametrize(
+    "old, new, problem",
+    [
+        ('passes = ["one"]', "", "a symbol and passes"),
+        ("version = true", 'version = true\nrequires = ["one"]', "nothing to repair"),
+        ("version = true", 'version = true\ntogether = ["both"]', "versions of other functions"),
+        ("version = true", 'version = true\ntogether = ["none"]', "versions of other functions"),
+    ],
+)
+def test_a_version_with_contradictory_keys_is_rejected(tree, old, new, problem):
+    tree.write(attempts.file_of("first"), GROWING.replace(old, new, 1))
+    with pytest.raises(WeaveError, match=problem):
+        attempts.of_chapter(tree.history(), "first")
 
 
 def test_an_attempt_that_lacks_a_hidden_line_must_say_why(tree):

@@ -158,7 +158,7 @@ def test_values_and_prose_stand_between_the_lines_of_one_excerpt(tree):
     assert build(tree, "html", *STRICT, conf=RECORDED).stderr == ""
     (figure,) = re.findall(r"<figure.*?</figure>", tree.read("out/chapters/second.html"), re.DOTALL)
     text = " ".join(re.sub(r"<[^>]+>", "", figure).split())
-    assert re.match(r"Recalled from \w+ 1 base/counter.hpp · base::Counter::addtemplate", text)
+    assert re.match(r"Existing code base/counter.hpp · base::Counter::addtemplate", text)
     assert text.endswith("keep(value); first: last_ &lt; 7Between. n_ = n_ + 1; } Last.")
     assert figure.count("<pre") == 2 and "<em>Between" in figure
 

@@ -6,7 +6,7 @@ from collections import defaultdict
 from collections.abc import Iterator
 
 from weave.cpp.symbols import Symbol
-from weave.pages import coverage, excerpts, rst, times
+from weave.pages import coverage, excerpts, rst
 from weave.story import Chapter
 from weave.trees.diff import ELIDED
 from weave.trees.history import History
@@ -18,7 +18,7 @@ def _shown(history: History, chapter: Chapter) -> Iterator[Symbol]:
         if directive.name not in excerpts.VERBS or directive.name == "retire":
             continue
         excerpt = coverage.excerpt_of(history, directive, chapter)
-        if times.is_unfolded(excerpt, directive, directives):
+        if coverage.is_unfolded(directive, directives):
             lines = {row.new for row in excerpt.rows if row.new and row.kind != ELIDED}
             for symbol in history.index(excerpt.stage).of_file(excerpt.file):
                 if symbol.kind == "function" and any(map(symbol.holds, lines)):

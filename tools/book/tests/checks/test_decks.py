@@ -100,8 +100,8 @@ def test_a_go_slide_follows_its_step_and_states_a_point(title, lead, before, fau
     assert [fault in one for one in found] == [True] * bool(fault)
 
 
-@pytest.mark.parametrize("order", ["aqh", "ahq", "qah", "qh"])
-def test_a_deck_asks_between_an_attempt_and_its_harm(order):
+@pytest.mark.parametrize("order", ["aqh", "ahq", "qha", "qh"])
+def test_a_deck_shows_an_attempt_before_its_harm(order):
     attempt, question = (
         '<figure class="x-attempt" id="attempt-a"></figure>',
         '<section class="s-check"></section>',
@@ -113,4 +113,4 @@ def test_a_deck_asks_between_an_attempt_and_its_harm(order):
     }
     deck = DECK.replace(question, "".join(map(slides.get, order)))
     found = list(decks.problems(CHAPTER.replace("<article>", f"<article>{attempt}"), deck))
-    assert len(found) == (order != "aqh")
+    assert len(found) == (order[0] != "a")

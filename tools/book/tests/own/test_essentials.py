@@ -62,12 +62,10 @@ def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
 
 
 def test_each_stage_assigns_the_recorded_functions(stubs):
-    """Teachers grade these functions, so folding or renaming in a chapter must not change them."""
+    """Teachers grade these functions, so none may disappear when the code changes."""
     assigned = {f"{stage.name} {stub.name}" for stage, _, stub, _ in stubs}
-    recorded = Path(__file__).with_name("essentials.txt").read_text("utf-8").splitlines()
-    assert assigned == {
-        f"{stage} {name}" for stage, *names in map(str.split, recorded) for name in names
-    }
+    assert assigned == {f"{stage} {name.partition('(')[0]}" for stage, name in essentials.ASSIGNED}
+    assert len(stubs) == 470  # with overloads, as in every release since 2ee7c951
 
 
 def test_the_reader_writes_each_chapters_subject_and_not_its_containers(stubs):
@@ -80,14 +78,22 @@ def test_the_reader_writes_each_chapters_subject_and_not_its_containers(stubs):
     assert empty == {"SCENARIO", "SIMULATION", "EVERY_ORDER", "LINEARIZABILITY", "TRACES"}
 
 
-def test_every_stub_links_to_a_section_whose_text_names_the_function(stubs):
+def test_every_stub_links_to_a_section_or_fold_whose_text_names_the_function(stubs):
     for _, _, stub, _ in stubs:
         page, anchor = re.search(r"8000/(chapters/[\w-]+)\.html#(\S+)", stub.body).groups()
-        parts = re.split(r"(?m)^(\S.*)\n[-^=]{3,}$", (ROOT / f"{page}.rst").read_text("utf-8"))
-        titles = map(make_id, parts[1::2])
-        section = dict(zip(titles, parts[2::2], strict=True))[anchor]
+        text = (ROOT / f"{page}.rst").read_text("utf-8")
+        parts = re.split(r"(?m)^(\S.*)\n[-^=]{3,}$", text)
+        places = dict(zip(map(make_id, parts[1::2]), parts[2::2], strict=True))
+        places |= dict(re.findall(r":anchor: (finished-\S+)\n((?: .*\n|\n)*)", text))
+        section = places[anchor]
         bare = stub.name.rpartition("::")[2]
         assert re.search(rf"`[^`\n]*\b{bare}\b[^`\n]*`", section), stub.name
+
+
+def test_no_stub_links_to_a_partial_or_unexplained_listing(stubs):
+    for stage, path, stub, _ in stubs:
+        shown = passages.find(stage, path, stub.name)
+        assert not shown.is_part and not shown.folded, stub.name
 
 
 def test_a_stub_states_every_text_that_its_function_must_produce(stubs):
@@ -133,16 +139,6 @@ def test_each_hint_is_in_a_stub_and_names_tests_of_its_stage(stubs):
         (stage,) = (stage for stage, _, stub, _ in stubs if hint["text"] in stub.body)
         code = "".join(workspace.tree(stage.name).values())
         assert all(f"({test.replace('.', ', ')})" in code for test in hint["tests"])
-
-
-def test_every_exception_applies_to_a_function(stubs):
-    for pattern in essentials.EXCEPTIONS["written"]:
-        assert any(essentials.matches(pattern, path, stub) for _, path, stub, _ in stubs), pattern
-    last = REQUIRED_TEXTS.names[-1]
-    sources = [pair for pair in workspace.tree(last).items() if stubbing.is_to_write(pair[0])]
-    every = [(path, one) for path, text in sources for one in functions(text)]
-    for pattern in essentials.EXCEPTIONS["supplied"]:
-        assert any(essentials.matches(pattern, path, one) for path, one in every), pattern
 
 
 def test_stubs_lead_to_a_passage_without_the_option_too():

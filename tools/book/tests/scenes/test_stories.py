@@ -93,6 +93,25 @@ def test_each_attempt_is_played_and_must_do_the_harm_that_it_claims(record):
             play(square, add)
 
 
+def test_versions_that_work_only_together_run_together(record):
+    code = "int half(int n) {\n  return n / 2;\n}\n" + CODE.replace("*= 2", "*= half(4)")
+    keys = {"version": True, "passes": ["of-three"]}
+    symbols = [SimpleNamespace(file=FILE, first_line=a, last_line=b) for a, b in [(1, 3), (4, 7)]]
+    lines = code.splitlines()
+    same = Attempt("same", None, symbols[0], lines[:3], None, "return n;", version=True)
+    add = Attempt("add", None, symbols[1], lines[3:], None, "return n + half(n);", **keys)
+    with pytest.raises(Refusal, match="with add fails"):
+        record(code, same, add)
+    recording = record(code, same, replace(add, together=["same"]))
+    assert recording["outputs"]["of-three.add"]["lines"] == ["result 6"]
+
+
+def test_a_story_links_the_sources_that_it_names():
+    tree = {"code/grpc/drain.cpp": '#include "a/a.hpp"', "code/a/a.hpp": ""}
+    others = {"code/grpc/drain_test.cpp": "", "code/grpc/server.cpp": ""}
+    assert story_program.needed_files(tree | others, "// Links: grpc/drain") == tree
+
+
 def test_a_run_has_a_memory_limit(record, monkeypatch):
     monkeypatch.setattr(story_program.memory, "MAX_TEST_BYTES", 50_000_000)
     body = "std::string all(100'000'000, 'x');\nfor (volatile bool on = true; on;) {}\nreturn 0;"

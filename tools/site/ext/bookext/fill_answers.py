@@ -112,13 +112,12 @@ def mark_listing(figure: str, answers: Sequence[Answer], history: History) -> st
 
 
 def mark_attempts(html: str, answer: Answer, attempts: Sequence[Attempt]) -> str:
-    """Marks the later attempts at an answer. The first stays open, because it poses the problem."""
+    """Marks the versions of an answer, and the later attempts. A first attempt stays open, because
+    it poses the problem."""
     for attempt in (one for one in attempts if one.withheld_by([answer.task], answer.history)):
-        if attempt.previous or len(answer.symbols) == 1:
-            ident, key = (
-                f'id="attempt-{attempt.name}"',
-                "answers" if attempt.previous else "replaces",
-            )
+        is_answer = attempt.previous or attempt.version
+        if is_answer or len(answer.symbols) == 1:
+            ident, key = f'id="attempt-{attempt.name}"', "answers" if is_answer else "replaces"
             html = html.replace(ident, f'{ident} data-{key}="{answer.exercise.id}"')
     return html
 

@@ -2,6 +2,7 @@
 
 import os
 import subprocess
+from dataclasses import replace
 from pathlib import Path
 
 import pytest
@@ -106,6 +107,12 @@ def test_only_the_first_attempt_at_an_answer_stays_open(answer: Answer) -> None:
     first, *later = html.fromstring(mark_attempts(page, answer, tried))
     assert first.get("data-replaces") == answer.exercise.id and not first.get("data-answers")
     assert {one.get("data-answers") for one in later} == {answer.exercise.id}
+
+
+def test_even_the_first_version_of_an_answer_is_closed(answer: Answer) -> None:
+    first = replace(attempts.of_chapter(answer.history, "front-door")[0], version=True)
+    page = mark_attempts(f'<figure id="attempt-{first.name}"></figure>', answer, [first])
+    assert html.fromstring(page).get("data-answers") == answer.exercise.id
 
 
 def test_a_shared_listing_keeps_its_other_function_with_its_value_and_note(answer: Answer) -> None:

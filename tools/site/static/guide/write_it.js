@@ -67,7 +67,7 @@
   function mainListing(figures, stage) {
     let found = figures.filter((figure) => figure.dataset.stage);
     const preferences = ["section section *", `[data-stage="${stage}"]`, ":not(.x-recall)"];
-    for (const selector of [...preferences, ":not(details *)"]) {
+    for (const selector of [...preferences, ":not([data-part])", ":not(details *)"]) {
       const better = found.filter((figure) => figure.matches(selector));
       if (better.length) found = better;
     }
@@ -79,8 +79,10 @@
     fill.article = document.getElementById(fill.anchor);
     const mark = `[data-answers="${id}"]`;
     const figures = all(`figure.excerpt:is(${mark}, :has(.x-line${mark}))`);
-    const listing =
-      figures.find((one) => one.matches(".x-attempt")) ?? mainListing(figures, fill.stage);
+    // A function that grows can be written only after its last version.
+    const version = figures.findLast((one) => one.matches(".x-version"));
+    const attempt = version ? null : figures.find((one) => one.matches(".x-attempt"));
+    const listing = attempt ?? mainListing(figures, fill.stage) ?? version;
     if (listing) {
       const [before, after] = _("The exercise “{exercise}” is at its step.").split("{exercise}");
       fill.home = make("p", { className: "write-it-moved" }, before, linkTo(id), after);
