@@ -208,12 +208,58 @@ TEST(Example, BufferedCommits) {
            member.cutPowerDuring({}, entries(120, 120)));
 }
 
+// In each log, entries 120 and 121 fill the zeroed sector, and a later write follows.
+TEST(Example, OtherEnds) {
+  Writer newTerm;
+  newTerm.upTo119();
+  newTerm.save({}, entries(120, 121, 256));
+  newTerm.save(commit(118, 2), {});
+  newTerm.save({}, entries(120, 120, 32, 2));
+  expectRefusal("zeros, hard state (term 2), 120/t2", newTerm.zeroed());
+
+  Writer gap;
+  gap.upTo119();
+  gap.save(commit(119), entries(120, 121, 256));
+  gap.save({}, entries(122, 122));
+  expectRefusal("zeros, hard state (commit 119), 122/t1", gap.zeroed());
+
+  Writer recorded;
+  recorded.upTo119();
+  recorded.save({}, entries(120, 121, 256));
+  recorded.save({}, {}, snapshot(100));
+  recorded.save({}, entries(122, 122));
+  expectRefusal("zeros, snapshot record, 122/t1", recorded.zeroed());
+}
+
 TEST(Example, Overwritten) {
   Writer member;
   member.upTo119();
   member.save({}, entries(120, 123, 256));
   member.save(commit(118, 2), entries(123, 123, 32, 2));
   expectRefusal("zeros, 122/t1, 123/t1, 123/t2, hard state", member.zeroed());
+}
+
+TEST(Example, LostEnd) {
+  expectRefusal("log C", logC());
+  Writer member;
+  upTo250(member);
+  startAll("power cut while saving the leader's snapshot 300:",
+           member.cutPowerDuring(commit(300), {}, snapshot(300)));
+}
+
+TEST(Example, YoungFollower) {
+  Writer member;
+  member.save(commit(200), entries(1, 200));
+  member.save({}, {}, snapshot(200));
+  member.save(commit(250), entries(201, 250));
+  const std::string olderCopy = member.files().at(kSegment);
+  startAll("only snapshot 200, and a power cut while saving the leader's snapshot 300:",
+           member.cutPowerDuring(commit(300), {}, snapshot(300)));
+
+  member.save(commit(400), {}, snapshot(400));
+  Files files = member.files();
+  files[kSegment] = olderCopy;
+  EXPECT_EQ(start(files), kRefusal) << "the purge of file 200 proves a longer log";
 }
 
 TEST(Example, DamagedSnapshot) {
@@ -234,14 +280,6 @@ TEST(Example, DamagedSnapshot) {
         name);
   }
   EXPECT_TRUE(after == before) << "a refused directory must not change";
-}
-
-TEST(Example, LostEnd) {
-  expectRefusal("log C", logC());
-  Writer member;
-  upTo250(member);
-  startAll("power cut while saving the leader's snapshot 300:",
-           member.cutPowerDuring(commit(300), {}, snapshot(300)));
 }
 
 void sayWrapped(std::string_view message) {
