@@ -5,6 +5,7 @@
 #include "apply/requests_test.hpp"
 #include "backend/backend.hpp"
 #include "bolt/memory_file.hpp"
+#include "bolt/reader.hpp"
 #include "bolt/writer.hpp"
 #include "fs/memory_disk.hpp"
 #include "snap/state_file.hpp"
@@ -66,9 +67,10 @@ TEST(Story, LostPut) {
                      storeRow("store before the crash", databaseAfter(3)), after});
 }
 
-// Our writer never updates a file, so this run imitates bbolt's commit of entry 3: a new
-// root on page 4, and a new meta page 0 that points to it.
-TEST(Example, Commit) {
+// bbolt's commit of entry 3, made by hand because our writer never updates a file: a new
+// root on page 4, and a new meta page 0 that points to it. The disk has stored the tree
+// page or not, and the first `metaBytes` bytes of the new Meta.
+MemoryFile committedFile(bool hasTree, std::size_t metaBytes) {
   const MemoryFile old = fileOf(databaseAfter(2));
   EXPECT_EQ(old.bytes.size(), 4 * kPageSize);
   std::string root = fileOf(databaseAfter(3)).bytes.substr(3 * kPageSize);
@@ -79,12 +81,18 @@ TEST(Example, Commit) {
   meta.txid = 2;
   meta.checksum = bolt::checksumOf(meta);
 
+  MemoryFile file(old.bytes + std::string(kPageSize, '\0'));
+  if (hasTree) (void)file.write(4 * kPageSize, root);
+  (void)file.write(sizeof(bolt::Page), bolt::bytesOf(meta).substr(0, metaBytes));
+  return file;
+}
+
+TEST(Example, Commit) {
   const char* const names[] = {
       "neither:   ", "tree page: ", "meta page: ", "both:      "};
   for (int written = 0; written < 4; ++written) {
-    MemoryFile file(old.bytes + std::string(kPageSize, '\0'));
-    if (written & 1) (void)file.write(4 * kPageSize, root);
-    if (written & 2) (void)file.write(sizeof(bolt::Page), bolt::bytesOf(meta));
+    const MemoryFile file =
+        committedFile(written & 1, written & 2 ? sizeof(bolt::Meta) : 0);
     say(names[written], describe(file));
     EXPECT_EQ(static_cast<bool>(Backend().restoreFile(file)), written == 2);
   }
@@ -106,6 +114,51 @@ TEST(Example, Save) {
   restarted.apply(kLog[2]);
   say("after the replay: ", describe(restarted));
   EXPECT_EQ(describe(restarted), describe(member));
+}
+
+TEST(Example, Pages) {
+  const MemoryFile file = fileOf(databaseAfter(2));
+  for (std::size_t at = 0; at < file.bytes.size(); at += kPageSize) {
+    const auto page = *bolt::structAt<bolt::Page>(file.bytes, at);
+    const auto meta = *bolt::structAt<bolt::Meta>(file.bytes, at + sizeof(bolt::Page));
+    say("page ", page.id, ": ",
+        page.kind == bolt::Kind::Meta
+            ? text("meta page, the root is page ", meta.root.root)
+        : page.kind == bolt::Kind::Leaf ? text("leaf with ", page.count, " rows")
+                                        : "freelist");
+  }
+  EXPECT_EQ(file.bytes.size(), 4 * kPageSize);
+  EXPECT_EQ(describe(file), "colour = red, revision 3, index 2");
+}
+
+// The records go straight into the writer, because applying 66,000 entries is slow
+// without optimization.
+TEST(Example, ManyRecords) {
+  constexpr std::int64_t kRecords = 66'000;
+  MemoryFile file;
+  bolt::Writer writer(file);
+  for (std::int64_t n = 0; n < kRecords; ++n) {
+    writer.add(mvcc::BucketKey{.revision = {n + 2}}.encode(), "red");
+  }
+  writer.endBucket("key");
+  EXPECT_FALSE(writer.finish());
+  std::int64_t found = 0;
+  const base::Error error = bolt::readAll(file, [&](auto, auto, auto) {
+    ++found;
+    return base::Error();
+  });
+  say("written:   ", kRecords, " rows");
+  say("read back: ", found, " rows, ", error ? error.message() : "no error");
+  EXPECT_EQ(found, kRecords);
+}
+
+TEST(Example, TornMeta) {
+  const MemoryFile intact = committedFile(true, sizeof(bolt::Meta));
+  const MemoryFile torn = committedFile(true, offsetof(bolt::Meta, checksum));
+  say("new meta page intact: ", describe(intact));
+  say("new meta page torn:   ", describe(torn));
+  EXPECT_EQ(describe(intact), "colour = green, revision 4, index 3");
+  EXPECT_EQ(describe(torn), "colour = red, revision 3, index 2");
 }
 
 void flipBit(fs::File& file) {
@@ -133,6 +186,24 @@ TEST(Example, Checksum) {
   const base::Error error = snap::checkState(disk, snapshot, sum);
   say("not loaded: ", error.message());
   EXPECT_EQ(error, snap::Errc::CrcMismatch);
+}
+
+TEST(Example, UnknownBucket) {
+  backend::Database newer = databaseAfter(2);
+  newer.buckets["future"]["row"] = "value";
+  const MemoryFile file = fileOf(newer);
+  Backend member;
+  const base::Error error = member.restoreFile(file);
+  if (error) {
+    say("not loaded: ", error.message());
+  } else {
+    say("loaded: ", describe(member));
+    const bool isKept =
+        backend::load(fileOf(member.database()))->buckets.contains("future");
+    say("in the member's next file, the bucket future is ", isKept ? "kept" : "missing");
+  }
+  EXPECT_EQ(error, bolt::Errc::Unknown);
+  EXPECT_EQ(describe(fileOf(databaseAfter(2))), "colour = red, revision 3, index 2");
 }
 
 TEST(Example, WholeStory) {
