@@ -46,10 +46,10 @@ std::string seconds(Millis time) {
 
 /// Three members and their rounds. Member 1 leads, and has granted the lease at second 0.
 struct Members : lease::Trio {
-  Members() {
+  explicit Members(std::int64_t ttl = 10) {
     lead(1, 0);
     propose(1,
-            {pb::LeaseGrantRequest{10, kLease}, pb::PutRequest{"lock", "Ada", kLease}});
+            {pb::LeaseGrantRequest{ttl, kLease}, pb::PutRequest{"lock", "Ada", kLease}});
     EXPECT_EQ(round(1, 0), Action::Answer);
   }
 
@@ -137,6 +137,7 @@ struct Members : lease::Trio {
     proposeDecision(id);
     say(seconds(now), ": member ", id, " revokes the lease");
     report(id, now);
+    EXPECT_FALSE(hasLock(id));
   }
 
   std::map<NodeId, lease::Rounds> allRounds;
@@ -190,10 +191,27 @@ void oldLeaderRevokes(Story& story) {
     rows.push_back(members.row(2).under("If member 1 forwards its revocation"));
     rows.back().cells.back().look = "bad";
   }
-  EXPECT_EQ(values(kLeads, "member 1 at second 17"),
-            "term = 1, node.term() = 2, leads = false");
   story.startFrom({});
   story.draw("forward", rows);
+}
+
+/// Member 1 decides to revoke the lease in term 1, and then wins term 3.
+void decideAndLeadAgain(Members& members) {
+  EXPECT_EQ(members.round(1, 17'000), Action::Propose);
+  members.resume();
+  auto& node = *members.members.at(1).node;
+  EXPECT_FALSE(node.campaign());
+  members.work();
+  EXPECT_EQ(node.lead(), 1U);
+}
+
+void oldLeaderLeadsAgain() {
+  Members members = atSecond13();
+  EXPECT_EQ(members.round(2, 15'000, {kLease}), Action::Answer);
+  decideAndLeadAgain(members);
+  members.proposeDecision(1);
+  EXPECT_EQ(values(kLeads, "member 1 at second 17"),
+            "term = 1, node.term() = 3, leads = false");
 }
 
 void oldLeaderRenews() {
@@ -233,6 +251,7 @@ TEST(Story, Leases) {
   Story story(kFirst, kLast);
   expire(story);
   oldLeaderRevokes(story);
+  oldLeaderLeadsAgain();
   oldLeaderRenews();
   retry(story);
 }
@@ -249,17 +268,33 @@ TEST(Example, CountFromGrant) {
   members.runUntilRevoked(2, 13'000);
 }
 
+TEST(Example, NewLeader) {
+  Members members;
+  members.keepAlive(1, 6'000);
+  EXPECT_EQ(members.expiry(1), 16'000);
+  members.changeLeader();
+  say("13.0 s: member 2 leads, with the expiry time ", seconds(members.expiry(2)));
+  EXPECT_EQ(members.expiry(2), 24'000);
+  EXPECT_EQ(members.round(2, 13'000), Action::Answer);
+  members.report(2, 13'000);
+}
+
+TEST(Example, SlowRound) {
+  Members members = atSecond13();
+  const Action action =
+      members.rounds(2).begin({.cutoff = 23'800}, members.view(2, 24'100));
+  say("24.1 s: the round that began at 23.8 s revokes ",
+      action == Action::Answer ? "nothing" : "the lease");
+  ASSERT_EQ(action, Action::Answer);
+  members.runUntilRevoked(2, 24'200);
+}
+
 TEST(Example, LateRevocation) {
   Members members = atSecond13();
   members.keepAlive(2, 15'000);
-  EXPECT_EQ(members.round(1, 17'000), Action::Propose);
-  members.resume();
-  auto& node = *members.members.at(1).node;
-  EXPECT_FALSE(node.campaign());
-  members.work();
-  EXPECT_EQ(node.lead(), 1U);
-  say("17.0 s: member 1 leads term ", node.term(), ", and proposes its decision of term ",
-      members.rounds(1).term());
+  decideAndLeadAgain(members);
+  say("17.0 s: member 1 leads term ", members.members.at(1).node->term(),
+      ", and proposes its decision of term ", members.rounds(1).term());
   members.proposeDecision(1);
   members.report(2, 17'000);
 }
@@ -278,6 +313,8 @@ TEST(Example, BusySecond) {
   }
   say("1000 rounds in one second: ", members.confirmations, " confirmations");
   EXPECT_EQ(members.confirmations, 10);
+  members.promised = 11'999;
+  members.runUntilRevoked(1, 2'000);
 }
 
 TEST(Example, SlowRevocation) {
@@ -304,6 +341,36 @@ TEST(Example, SlowRevocation) {
     members.keepAlive(2, 25'000);
   }
   members.report(2, 25'000);
+}
+
+/// Ada never renews a lease of 12 minutes. The output is rounded to whole minutes.
+TEST(Example, FrequentElections) {
+  constexpr Millis kMinute = 60'000;
+  const auto minutes = [](Millis time) { return (time + kMinute / 2) / kMinute; };
+  Members members(12 * 60);
+  NodeId leader = 1;
+  Millis now = 0;
+  say("minute 0: member 1 leads, with ", minutes(members.expiry(1)), " minutes left");
+  while (members.hasLock(leader) && (now += 1'000) < 24 * kMinute) {
+    const std::string when = text("minute ", minutes(now), ": member ");
+    if (now % (8 * kMinute) == 0) {
+      members.lead(++leader, now);
+      say(when, leader, " leads, with ", minutes(members.expiry(leader) - now),
+          " minutes left");
+    }
+    if (members.round(leader, now) != Action::Propose) continue;
+    members.proposeDecision(leader);
+    EXPECT_EQ(members.rounds(leader).afterPropose(true, members.view(leader, now)),
+              Action::Answer);
+    if (!members.hasLock(leader)) break;
+    const auto& lease = members.members.at(leader).state.leases.at(kLease);
+    say(when, leader, " writes a checkpoint of ", minutes(1'000 * lease.remainingTtl),
+        " minutes");
+  }
+  say("minute ", minutes(now), ": the lock is ",
+      members.hasLock(leader) ? "still Ada's" : "free");
+  EXPECT_FALSE(members.hasLock(leader));
+  EXPECT_EQ(minutes(now), 15);
 }
 
 }  // namespace
