@@ -1,11 +1,13 @@
 // The example of the chapter joining-etcd: r4, r5 and r6 replace the etcds e1, e2 and e3,
-// and then the etcd e7 joins. No etcd runs here, so this file models the three rules of
-// etcd 3.4 that the runs need.
+// and then the etcd e7 joins. No etcd runs here, so this file models the rules of etcd
+// that the runs need.
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
+#include "backend/schema.hpp"
 #include "etcdserver/peers/etcd_differences.hpp"
 #include "lease/leader_test.hpp"
+#include "server/version/etcd_snapshot.hpp"
 #include "server/version/naive_versions.hpp"
 #include "story.hpp"
 
@@ -44,7 +46,7 @@ bool migrate(const auto& rule) {
   return mayJoin;
 }
 
-// The runs with a wrong rule expect the harm.
+// A run that has a wrong rule of its own expects the harm.
 TEST(Example, CountEveryMember) {
   EXPECT_FALSE(migrate(server::naiveClusterVersion));
 }
@@ -53,11 +55,31 @@ TEST(Example, CountOnlyEtcds) {
   EXPECT_TRUE(migrate([](const Versions& known) { return known.nextClusterVersion(); }));
 }
 
-// r4 leads for 305 seconds, and then e7, which prefers a checkpoint and never clears it.
-// Returns the second at which e7 revokes the lease.
-std::int64_t handOverLease(const lease::Lessor::Policy& policy) {
-  lease::test::Leader r4;
-  r4.lessor.setPolicy(policy);
+// At its start, etcd needs a received file if its database is behind its last snapshot.
+TEST(Example, Restart) {
+  backend::Contents store;
+  ASSERT_TRUE(apply::applyEntry(store.state, apply::test::entryOf(100, putOf("k", "1"))));
+  server::Cluster cluster;
+  cluster.restore(
+      R"({"members":[{"id":4},{"id":5},{"id":6},{"id":7,"isLearner":true}]})");
+  const raftpb::SnapshotMetadata at{{.voters = {4, 5, 6}, .learners = {7}}, 101, 1};
+  backend::Database file = backend::databaseOf(store);
+  for (const auto& [bucket, rows] : server::bucketsOf(cluster, at)) {
+    for (const auto& [key, value] : rows) file.buckets[bucket][key] = value;
+  }
+  EXPECT_EQ(file.buckets["members"].size(), 4U);
+
+  const auto installed = backend::contentsOf(file);
+  ASSERT_TRUE(installed);
+  const Index index = installed->state.consistentIndex;
+  say("e7 installs the snapshot: index ", at.index, ", consistent index ", index);
+  say(index < at.index ? "e7 restarts, finds no file to rename, and panics"
+                       : "e7 restarts, and keeps its database");
+  EXPECT_EQ(index, at.index);
+}
+
+// r4 grants a lease, and leads until the first checkpoint is due.
+void leadFor300Seconds(lease::test::Leader& r4) {
   r4.grant(1, 320, 0);
   r4.at(lease::kCheckpointInterval);
   const apply::Lease lease = r4.state.leases.at(1);
@@ -65,6 +87,12 @@ std::int64_t handOverLease(const lease::Lessor::Policy& policy) {
   say("300 s  r4 writes ", lease.remainingTtl > 0
                                ? text("a checkpoint of ", lease.remainingTtl, " s")
                                : "no checkpoint");
+}
+
+// e7 takes over, prefers a checkpoint to the TTL, and never proposes to clear it. Returns
+// the second at which e7 revokes the lease.
+std::int64_t handOverLease(const lease::test::Leader& r4) {
+  const apply::Lease lease = r4.state.leases.at(1);
   say("305 s  e7 becomes the leader");
   say("310 s  e7 answers a keep-alive: valid until ", 310 + lease.ttl, " s");
   const std::int64_t end =
@@ -74,11 +102,29 @@ std::int64_t handOverLease(const lease::Lessor::Policy& policy) {
 }
 
 TEST(Example, WithCheckpoints) {
-  EXPECT_EQ(handOverLease({}), 330);
+  lease::test::Leader r4;
+  leadFor300Seconds(r4);
+  EXPECT_EQ(handOverLease(r4), 330);
 }
 
 TEST(Example, WithoutCheckpoints) {
-  EXPECT_EQ(handOverLease({.writesCheckpoints = false}), 630);
+  lease::test::Leader r4;
+  r4.lessor.setPolicy({.writesCheckpoints = false});
+  leadFor300Seconds(r4);
+  EXPECT_EQ(handOverLease(r4), 630);
+}
+
+TEST(Example, OldCheckpoint) {
+  lease::test::Leader r4;
+  r4.grant(1, 320, 0);
+  r4.at(lease::kCheckpointInterval);
+  ASSERT_EQ(r4.state.leases.at(1).remainingTtl, 20);
+  r4.lessor.setPolicy({.writesCheckpoints = false});
+  r4.at(301'000);
+  const std::int64_t remaining = r4.state.leases.at(1).remainingTtl;
+  say("301 s  r4 turns checkpoints off, and adds e7; remainingTtl is ", remaining);
+  EXPECT_EQ(remaining, 0);
+  EXPECT_EQ(handOverLease(r4), 630);
 }
 
 const Versions kBesideEtcd{.cluster = k34, .peers = {kRaftetcd, kEtcd}};
@@ -161,6 +207,49 @@ TEST(Example, Reject) {
   say("r5 proposes nothing");
   say("  the client gets: ", error.substr(0, error.find(" at ")), " …");
   m.sayValues();
+}
+
+// r5 has restarted, and only r6 has responded. Returns whether r5 proposes.
+bool proposesBeside(const server::KnownPeer& silent) {
+  const Versions known{.cluster = k34, .peers = {kRaftetcd, silent}};
+  const bool proposes = etcdserver::disagreementAbout(known, transaction()).empty();
+  say("r5 ", proposes ? "proposes" : "rejects", " the transaction");
+  return proposes;
+}
+
+TEST(Example, SilentEtcd) {
+  Members m;
+  if (proposesBeside({})) {
+    apply::applyRequest(m.r5, transaction());
+    apply::applyRequest(m.r6, transaction());
+    applyAsEtcd(m.e7, transaction());
+  }
+  say("e7 returns, and catches up");
+  m.sayValues();
+  EXPECT_EQ(valueIn(m.e7), valueIn(m.r5));
+}
+
+TEST(Example, SilentRaftetcd) {
+  EXPECT_TRUE(proposesBeside({.isRaftetcd = true}));
+}
+
+TEST(Example, UnknownField) {
+  using namespace std::string_literals;
+  apply::State r5 = snapshot();
+  const std::string put = pb::marshal(putOf("k", "2")) + "\x38\x01";  // and field 7
+  const std::string entry = "\x22"s + static_cast<char>(put.size()) + put;
+  EXPECT_TRUE(apply::applyEntry(r5, {.index = 1, .data = entry}));
+  say("put k=2 with an unknown field: k is ", valueIn(r5), " on r5");
+  EXPECT_EQ(valueIn(r5), "2");
+
+  const auto other = apply::applyEntry(r5, {.index = 2, .data = "\xca\x3e\x00"s});
+  say("an unknown kind of request:    r5 ", other ? "continues" : "stops");
+  EXPECT_FALSE(other);
+
+  const base::Error newer =
+      server::checkClusterEntry(server::clusterEntryIn(server::versionEntry({3, 8}, 1)));
+  say("cluster version 3.8:           r5 ", newer ? "stops" : "continues");
+  EXPECT_EQ(newer, errorOf(server::Unsupported::NewerCluster));
 }
 
 }  // namespace
