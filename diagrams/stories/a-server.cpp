@@ -3,6 +3,8 @@
 // members' threads, so a run can pause any of them.
 #include <gtest/gtest.h>
 
+#include <iomanip>
+#include <set>
 #include <sstream>
 
 #include "csp/select.hpp"
@@ -24,9 +26,18 @@ struct Notes final : server::Application {
     list += list.empty() ? note : " " + note;
     waits.trigger(id);
   }
-  std::string save() const override { return list; }
+  std::string save() const override { return usesFile ? "" : list; }
   void restore(std::string_view state) override { list = state; }
+  snap::WriteState saveFile() const override {
+    if (!usesFile) return nullptr;
+    return [copy = list](fs::File& file) { return file.write(0, copy); };
+  }
+  base::Error restoreFile(const fs::File& file) override {
+    list = *file.read(0, *file.size());
+    return {};
+  }
 
+  bool usesFile = false;
   std::string list;
   server::Waits waits;
 };
@@ -93,9 +104,13 @@ class Example : public testing::Test {
     Process& own = up_[id];
     limits_.aside = &own.writer;
     own.member.emplace(*server::Member::open(disks_[id], id, own.state, limits_));
-    const server::Driver::Hooks hooks{
-        .send = [this](const raftpb::Message& m) { network_.push_back(m); },
-        .wakeDriver = [&own] { own.isWoken = true; }};
+    const server::Driver::Hooks hooks{.send =
+                                          [this](const raftpb::Message& m) {
+                                            onSend_(m);
+                                            network_.push_back(m);
+                                          },
+                                      .wakeApplier = [this] { onQueue_(); },
+                                      .wakeDriver = [&own] { own.isWoken = true; }};
     own.driver =
         *server::Driver::open(*own.member, own.cluster, own.state, limits_, hooks, {});
     raft::Config config = own.member->config();
@@ -112,13 +127,62 @@ class Example : public testing::Test {
         }
         while (own.isApplying && *own.driver->applier().runNext()) isBusy = true;
       }
-      for (raftpb::Message& m : std::exchange(network_, {})) {
-        isBusy = true;
-        if (m.from == partitioned_ || m.to == partitioned_) continue;
-        Process& to = up_[m.to];
-        if (to.driver->admit(m).isAccepted) std::ignore = to.node->step(std::move(m));
-      }
+      if (!network_.empty()) isBusy = true;
+      deliver();
     }
+  }
+
+  void deliver() {
+    for (raftpb::Message& m : std::exchange(network_, {})) {
+      if (m.from == partitioned_ || m.to == partitioned_) continue;
+      Process& to = up_[m.to];
+      if (to.driver->admit(m).isAccepted) std::ignore = to.node->step(std::move(m));
+    }
+  }
+
+  // The moments of one Ready, in milliseconds.
+  struct Times {
+    double sent = 0, queued = 0, done = 0;
+  };
+
+  // Processes one Ready from the moment `now`, and prints its actions in their order.
+  // Writing entries takes 5 ms, and everything else takes no time.
+  Times sayReady(NodeId id, double now) {
+    const auto sayAction = [&](const char* action, Index first, Index last) {
+      std::ostringstream time;
+      time << std::fixed << std::setprecision(1) << std::setw(4) << now;
+      say(time.str(), " ms  member ", id, " ", action, " ", first,
+          first == last ? "" : text(" and ", last));
+    };
+    Index written = log(id).lastIndex();
+    const auto noticeWrite = [&] {
+      const Index before = std::exchange(written, log(id).lastIndex());
+      if (before == written) return;
+      sayAction("starts to write", before + 1, written);
+      now += 5;
+    };
+    Times times;
+    onSend_ = [&](const raftpb::Message& m) {
+      noticeWrite();
+      if (m.to == partitioned_) return;
+      if (m.type == raftpb::MessageType::MsgAppResp) {
+        sayAction("acknowledges", m.index, m.index);
+      } else if (!m.entries.empty()) {
+        sayAction("sends", m.entries.front().index, m.entries.back().index);
+      }
+      times.sent = now;
+    };
+    onQueue_ = [&] {
+      noticeWrite();
+      sayAction("queues", applied(id) + 1, up_[id].member->handedOver());
+      times.queued = now;
+    };
+    EXPECT_FALSE(up_[id].turn());
+    noticeWrite();
+    onSend_ = [](const raftpb::Message&) {};
+    onQueue_ = [] {};
+    times.done = now;
+    return times;
   }
 
   // A tick stands for 100 ms.
@@ -181,16 +245,49 @@ class Example : public testing::Test {
         ", applied ", applied(id), ", list ", list(id));
   }
 
-  // Opens a copy of member 1's disk after a power cut, and returns its snapshot's index.
-  Index sayPowerCut(const std::string& moment) {
-    fs::MemoryDisk disk = disks_[1].powerCut(random_);
-    Process copy;
-    const auto member = server::Member::open(disk, 1, copy.state, limits_);
-    const auto found = member->config().storage;
-    const Index index = found->snapshot()->metadata.index;
-    say(moment, "snapshot ", index, ", entries ", index + 1, " to ", found->lastIndex());
-    EXPECT_EQ(found->lastIndex(), log(1).lastIndex()) << "a power cut must lose no entry";
-    return index;
+  // What a restart of member 1 does after a power cut.
+  struct Restart {
+    std::set<Index> snapshots;
+    std::set<std::string> deleted;  // the endings of the snapshots' files
+  };
+
+  // Opens each state in which a power cut could leave member 1's disk now.
+  Restart cutPower() {
+    Restart result;
+    disks_[1].powerCuts([&](fs::MemoryDisk& disk) {
+      const std::vector<std::string> before = *disk.names();
+      Process copy;
+      const auto member = server::Member::open(disk, 1, copy.state, limits_);
+      ASSERT_TRUE(member) << "a member must start after a power cut";
+      const auto found = member->config().storage;
+      const Index index = found->snapshot()->metadata.index;
+      result.snapshots.insert(index);
+      EXPECT_EQ(found->lastIndex(), log(1).lastIndex())
+          << "a power cut must lose no entry";
+      EXPECT_EQ(copy.notes.list, index == 11 ? "milk eggs tea" : "");
+      const std::vector<std::string> after = *disk.names();
+      for (const std::string& name : before) {
+        const std::size_t ending = name.find(".snap");
+        if (ending == name.npos || std::ranges::count(after, name) > 0) continue;
+        result.deleted.insert(name.substr(ending));
+      }
+    });
+    return result;
+  }
+
+  void sayRestart(const std::string& moment, const Restart& restart, Index snapshot,
+                  const std::set<std::string>& deleted) {
+    std::string files;
+    for (const auto& each : restart.deleted) files += (files.empty() ? "" : ", ") + each;
+    for (const Index index : restart.snapshots) {
+      std::ostringstream row;
+      row << std::left << std::setw(19) << moment << std::setw(31)
+          << text("snapshot ", index, ", entries ", index + 1, " to ",
+                  log(1).lastIndex());
+      say(row.str(), files.empty() ? "nothing" : files);
+    }
+    EXPECT_EQ(restart.snapshots, std::set{snapshot});
+    EXPECT_EQ(restart.deleted, deleted) << "a restart must delete the unused files";
   }
 
   const raft::Storage& log(NodeId id) { return up_[id].driver->log(); }
@@ -214,6 +311,8 @@ class Example : public testing::Test {
   std::uint64_t requestId_ = 0;
   base::Random random_{1};
   std::vector<raftpb::Message> network_;
+  std::function<void(const raftpb::Message&)> onSend_ = [](const raftpb::Message&) {};
+  std::function<void()> onQueue_ = [] {};
   std::map<NodeId, fs::MemoryDisk> disks_;
   std::map<NodeId, Process> up_;
 };
@@ -244,9 +343,28 @@ TEST_F(Example, SlowApplication) {
   start();
   stallAfterMilk();
   EXPECT_EQ(sayLeaderAfter(5), 1U) << "a slow application must cause no election";
+  EXPECT_EQ(applied(1), 9U);
   resumeApplication();
   sayProgress(1);
   EXPECT_EQ(list(1), "[milk eggs tea]");
+}
+
+// A message takes 0.5 ms. Eggs and tea arrive while milk is being written.
+TEST_F(Example, BusyLeader) {
+  start();
+  partitioned_ = 3;
+  EXPECT_FALSE(up_[1].node->propose("1 milk"));
+  const Times first = sayReady(1, 0);
+  deliver();
+  const Times follower = sayReady(2, first.sent + 0.5);
+  EXPECT_FALSE(up_[1].node->step({.type = raftpb::MessageType::MsgProp,
+                                  .from = 1,
+                                  .entries = {{.data = "2 eggs"}, {.data = "3 tea"}}}));
+  deliver();
+  const Times second = sayReady(1, std::max(first.done, follower.sent + 0.5));
+  EXPECT_EQ(up_[1].member->handedOver(), 9U);
+  EXPECT_EQ(log(1).lastIndex(), 11U);
+  EXPECT_EQ(second.queued, 6) << "milk must not wait for two fsyncs in a row";
 }
 
 // The mistake is the caller's, so this run expects the harm.
@@ -266,15 +384,12 @@ TEST_F(Example, WaitForId) {
   start();
   const auto result = proposeInPartition();
   const auto termIsOver = up_[1].driver->termIsOver();
-  const auto sayClient = [&] {
-    const bool hasResult = isReady(result);
-    say("client: ", hasResult ? "milk was added" : "no result",
-        isReady(termIsOver) ? ", and the term is over" : ", still waiting");
-    EXPECT_FALSE(hasResult) << "an overwritten entry has no result";
-  };
-  sayClient();
+  EXPECT_FALSE(isReady(termIsOver)) << "no entry of a later term is applied yet";
   electAndReconnect();
-  sayClient();
+  say("client: ", isReady(result) ? "milk was added" : "no result",
+      isReady(termIsOver) ? ", and the term is over" : ", still waiting");
+  EXPECT_EQ(applied(1), 9U);
+  EXPECT_TRUE(up_[1].notes.waits.has(requestId_)) << "an overwritten entry has no result";
   EXPECT_TRUE(isReady(termIsOver)) << "an entry of term 6 must end the wait";
 }
 
@@ -315,13 +430,23 @@ TEST_F(Example, PowerCuts) {
   limits_.snapshotCount = 4;
   limits_.savesAside = true;
   start();
+  up_[1].notes.usesFile = true;
   for (const char* note : {"milk", "eggs", "tea", "jam", "rice"}) propose(note);
-  say("power cut after    a restart uses");
-  EXPECT_EQ(sayPowerCut("the capture        "), 7U);
+  say("power cut after    a restart uses                 and deletes");
+  sayRestart("the capture", cutPower(), 7, {});
+
+  // The last change with only one new file is the end of the state file's write.
+  Restart afterStateFile;
+  const std::size_t files = disks_[1].names()->size();
+  disks_[1].afterEachChange([&] {
+    if (disks_[1].names()->size() == files + 1) afterStateFile = cutPower();
+  });
   up_[1].writer.write();
-  EXPECT_EQ(sayPowerCut("the snapshot file  "), 7U);
+  disks_[1].afterEachChange([] {});
+  sayRestart("the state file", afterStateFile, 7, {".snap.db"});
+  sayRestart("the snapshot file", cutPower(), 7, {".snap", ".snap.db"});
   EXPECT_FALSE(up_[1].driver->maintain());
-  EXPECT_EQ(sayPowerCut("the WAL record     "), 11U);
+  sayRestart("the WAL record", cutPower(), 11, {});
 }
 
 TEST_F(Example, Whole) {
