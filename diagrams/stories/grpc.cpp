@@ -1,13 +1,15 @@
-// The example of the chapter grpc: Ada reads her responses, and Bob does not. The calls,
-// the accounts and the mailbox are the server's. A story cannot link nghttp2, so `Client`
-// stands in for a session, and one thread plays the I/O thread and the workers.
+// The example of the chapter grpc: Ada reads her responses, and Bob does not. The server,
+// its connections and their sessions are real, but have no sockets. One thread plays the
+// clients, the I/O thread and the workers, and the story sets the time.
+// Links: grpc/drain.cpp
 #include <gtest/gtest.h>
 #include <poll.h>
 #include <sys/eventfd.h>
 
+#include <cstdlib>
 #include <deque>
 
-#include "grpc/mailbox.hpp"
+#include "grpc/served_test.hpp"
 #include "story.hpp"
 
 namespace {
@@ -20,95 +22,294 @@ extern "C" int eventfd_read(int descriptor, eventfd_t* value) {
   return ::read(descriptor, value, sizeof *value) < 0 ? -1 : 0;
 }
 
+// A session can reach the HTTP/1.1 server's library, but no run makes an HTTP request.
+#define NEVER_CALLED(name) \
+  extern "C" void name() { \
+    std::abort();          \
+  }
+NEVER_CALLED(MHD_get_daemon_info)
+NEVER_CALLED(MHD_get_timeout)
+NEVER_CALLED(MHD_http_unescape)
+NEVER_CALLED(MHD_resume_connection)
+NEVER_CALLED(MHD_run)
+
 namespace story {
 namespace {
 
+using namespace std::chrono_literals;
+using grpc::test::ByHand;
+
 constexpr std::size_t kMiB = 1U << 20U;
+constexpr int kNoSocket = -1;
+constexpr const char* kPut = "/etcdserverpb.KV/Put";
+constexpr const char* kRange = "/etcdserverpb.KV/Range";
+constexpr const char* kWatch = "/long";  // the tests' method for a call that stays open
+constexpr std::string_view kPutMessage = "\x0a\x01k\x12\x01v";
+
+std::size_t inMiB(std::size_t bytes) {
+  return (bytes + kMiB / 2) / kMiB;
+}
 
 struct Client {
   std::shared_ptr<grpc::Account> account;
-  std::vector<grpc::Letter> unread = {};
+  std::uint32_t lastStream = UINT32_MAX;  // the first stream is 1
 };
 
 class Example : public testing::Test {
  protected:
-  Client& connect() {
-    const std::shared_ptr<grpc::Account> account(
-        new grpc::Account{totals_, clients_.size()});
-    return clients_.emplace_back(Client{account});
+  Client connect() {
+    const std::uint64_t name = ++server_.last_;
+    Client client{std::shared_ptr<grpc::Account>(new grpc::Account{totals_, name})};
+    server_.connections_.try_emplace(name, kNoSocket, nullptr, client.account,
+                                     server_.mailbox_, server_.handlers_);
+    connectionOf(client).moved_ = now_;
+    send(client, ByHand::preface());
+    return client;
   }
 
-  grpc::CallPtr start(Client& client, std::int32_t stream) {
-    grpc::Charge charge(client.account, &grpc::Account::requests, 0);
-    return grpc::callOf(
-        std::shared_ptr<grpc::Exchange>(new grpc::Exchange{stream, std::move(charge)}),
-        mailbox_);
+  // Ada's connection has a large window, but each of her streams has the default.
+  Client connectAda() {
+    const Client ada = connect();
+    send(ada, ByHand::window(0, 1U << 30U));
+    return ada;
   }
 
-  // Starts calls while the account allows, and responds at once. Returns their number.
-  int request(Client& client, int calls, std::size_t responseBytes) {
-    const std::string response(responseBytes, 'x');
-    int started = 0;
-    for (; started < calls && !client.account->isBehind(); ++started) {
-      start(client, 2 * started + 1)->answer(response);
-      for (auto& letter : mailbox_->take()) client.unread.push_back(std::move(letter));
+  bool isOpen(const Client& client) const {
+    return server_.connections_.contains(client.account->connection);
+  }
+  grpc::Connection& connectionOf(const Client& client) {
+    return server_.connections_.at(client.account->connection);
+  }
+  grpc::Session& sessionOf(const Client& client) {
+    return *connectionOf(client).session_;
+  }
+
+  void send(const Client& client, std::string_view frames) {
+    EXPECT_TRUE(connectionOf(client).take(frames)) << "the frames are valid";
+    flush(client);
+  }
+
+  // Delivers the responses, and discards the bytes that the client's window admits.
+  void flush(const Client& client) {
+    for (bool isBusy = true; isBusy;) {
+      server_.deliver();
+      std::string output;
+      sessionOf(client).give(output);
+      isBusy = !output.empty() || !server_.mailbox_->letters_.empty();
     }
-    return started;
   }
 
-  void sayMemoryAndServeAda() {
-    say("the server holds ", totals_->bytes / kMiB, " MiB");
-    const bool hasStarted = request(connect(), 1, 30) == 1;
-    say("Ada's Put ", hasStarted ? "starts, and gets its response" : "waits");
-    EXPECT_TRUE(hasStarted) << "other clients' unread responses must not delay Ada";
+  // Sends the requests together, and returns the number of calls that start.
+  int request(Client& client, const char* method, int calls = 1) {
+    const std::string_view message = method == kPut ? kPutMessage : "";
+    std::string frames;
+    for (int i = 0; i < calls; ++i) {
+      frames += ByHand::call(client.lastStream += 2, method, message);
+    }
+    const int before = started_;
+    send(client, frames);
+    return started_ - before;
+  }
+
+  // Responds at once, with 1 MiB to a Range.
+  static void respond(grpc::CallPtr call) {
+    call->answer(std::string(call->request().method == kRange ? kMiB : 30, 'x'));
+  }
+  void keepCalls() {
+    handle_ = [this](grpc::CallPtr call) { kept_.push_back(std::move(call)); };
+  }
+
+  std::size_t unreadMiB() const {
+    std::size_t bytes = 0;
+    for (const auto& [name, connection] : server_.connections_) {
+      bytes += connection.account_->answers;
+    }
+    return inMiB(bytes);
+  }
+
+  void serveAda(Client ada) {
+    const bool isServed = request(ada, kPut) == 1 && sessionOf(ada).streams_.empty();
+    say("Ada's Put ", isServed ? "starts, and gets its response" : "waits");
+    EXPECT_TRUE(isServed) << "other clients must not delay Ada";
   }
 
   // Plays the I/O thread until epoll would put it to sleep.
-  void runIoThread() {
-    for (pollfd bell{mailbox_->bell(), POLLIN}; ::poll(&bell, 1, 0) == 1;) {
+  void runIoThread(const Client& client) {
+    grpc::Mailbox& mailbox = *server_.mailbox_;
+    for (pollfd bell{mailbox.bell(), POLLIN}; ::poll(&bell, 1, 0) == 1;) {
       say("I/O thread: wakes up, and calls take");
-      for (const grpc::Letter& letter : mailbox_->take()) {
+      for (grpc::Letter& letter : mailbox.take()) {
         say("I/O thread: sends the response of stream ", letter.exchange->stream);
+        connectionOf(client).deliver(std::move(letter));
       }
     }
-    say("I/O thread: sleeps; responses in the queue: ", mailbox_->letters_.size());
+    say("I/O thread: sleeps; responses in the queue: ", mailbox.letters_.size());
   }
 
-  const std::shared_ptr<grpc::Totals> totals_{new grpc::Totals{.limits = {}}};
-  const std::shared_ptr<grpc::Mailbox> mailbox_ = std::make_shared<grpc::Mailbox>();
-  std::deque<Client> clients_;
+  csp::TimePoint now_ = csp::Clock::now();
+  int started_ = 0;
+  grpc::Handle handle_ = respond;
+  const std::shared_ptr<grpc::Totals> totals_ = grpc::test::totalsOf({});
+  grpc::Server server_{kNoSocket,
+                       nullptr,
+                       {.call =
+                            [this](grpc::CallPtr call) {
+                              ++started_;
+                              handle_(std::move(call));
+                            }},
+                       totals_};
+  std::deque<grpc::CallPtr> kept_;
 };
 
+TEST_F(Example, OnePut) {
+  keepCalls();
+  const Client ada = connectAda();
+  const std::string bytes = grpc::framed(kPutMessage);
+  send(ada, ByHand::headers(1, kPut));
+  send(ada, ByHand::frame(ByHand::Data, 0, 1, bytes.substr(0, 8)));
+  say("8 bytes arrive: ", kept_.empty() ? "no call starts" : "a call starts");
+  ASSERT_TRUE(kept_.empty()) << "an incomplete message must not start a call";
+  send(ada, ByHand::frame(ByHand::Data, 1, 1, bytes.substr(8)));
+  ASSERT_EQ(kept_.size(), 1U) << "the complete message must start a call";
+  const grpc::Request& request = kept_.front()->request();
+  say("3 bytes arrive: ", request.method, " starts, with a message of ",
+      request.message.size(), " bytes");
+  EXPECT_EQ(request.message, kPutMessage) << "the handler gets no prefix";
+}
+
 TEST_F(Example, ThreeResponses) {
-  Client& ada = connect();
-  const auto respond = [&](std::int32_t stream) {
+  keepCalls();
+  Client ada = connectAda();
+  ASSERT_EQ(request(ada, kPut, 3), 3) << "Ada's three calls must start";
+  const auto post = [&](std::size_t stream) {
     say("worker:     posts the response of stream ", stream);
-    start(ada, stream)->answer({});
+    respond(std::move(kept_[stream / 2]));
   };
-  respond(3);
-  beforeClearingBell = [&] { respond(1); };
-  runIoThread();
-  respond(5);
-  runIoThread();
-  EXPECT_TRUE(mailbox_->letters_.empty()) << "every response must be sent";
+  post(3);
+  beforeClearingBell = [&] { post(1); };
+  runIoThread(ada);
+  post(5);
+  runIoThread(ada);
+  EXPECT_TRUE(server_.mailbox_->letters_.empty()) << "every response must be sent";
 }
 
 TEST_F(Example, BobStopsReading) {
-  const int started = request(connect(), 300, kMiB);
+  Client bob = connect();
+  const int started = request(bob, kRange, 300);
   say("Bob's 300 calls: ", started, " start, ", 300 - started, " wait");
-  sayMemoryAndServeAda();
-  EXPECT_EQ(started, 4);
+  say("unread responses: ", unreadMiB(), " MiB");
+  serveAda(connectAda());
+  EXPECT_EQ(started, 4) << "Bob's calls must wait once more than 4 MiB are unread";
+}
+
+TEST_F(Example, SlowWorkers) {
+  keepCalls();
+  Client bob = connect();
+  const int atOnce = request(bob, kRange, 20'000);
+  say("before the first response: ", atOnce, " calls have started");
+  const std::string response(16U << 10U, 'x');
+  while (!kept_.empty()) {
+    kept_.front()->answer(response);
+    kept_.pop_front();
+    flush(bob);
+  }
+  say("after the last response:   ", started_, " calls have started, ", 20'000 - started_,
+      " wait");
+  say("unread responses: ", unreadMiB(), " MiB");
+  EXPECT_EQ(atOnce, 1000) << "at most 1,000 short calls may be in progress";
+  EXPECT_EQ(unreadMiB(), 20U) << "Bob may hold 4 MiB and 1,000 further responses";
 }
 
 TEST_F(Example, HundredBobs) {
   std::map<int, int, std::greater<>> clientsByCalls;
-  for (int i = 0; i < 100; ++i) ++clientsByCalls[request(connect(), 50, kMiB)];
+  for (int i = 0; i < 100; ++i) {
+    Client bob = connect();
+    ++clientsByCalls[request(bob, kRange, 10)];
+  }
   for (const auto& [calls, clients] : clientsByCalls) {
     say(clients, " connections hold ", calls, " MiB each");
   }
-  sayMemoryAndServeAda();
-  EXPECT_EQ(clientsByCalls[4], 64);
-  EXPECT_EQ(clientsByCalls[1], 36);
+  say("unread responses: ", unreadMiB(), " MiB");
+  serveAda(connectAda());
+  EXPECT_EQ(clientsByCalls[4], 64) << "64 connections of 4 MiB fill the server";
+  EXPECT_EQ(clientsByCalls[1], 36) << "a full server allows one unread response";
+}
+
+TEST_F(Example, StalledClients) {
+  const Client ada = connectAda();
+  std::vector<Client> bobs;
+  for (int i = 0; i < 100; ++i) request(bobs.emplace_back(connect()), kRange, 10);
+  const std::string ping = ByHand::frame(ByHand::Ping, 0, 0, "12345678");
+  std::map<int, std::size_t> bobsBySecond;
+  for (int tenths = 0; tenths <= 600; ++tenths, now_ += 100ms) {
+    server_.sweep(now_);
+    std::erase_if(bobs, [this](const Client& bob) { return !isOpen(bob); });
+    if (tenths == 40 || tenths == 50 || tenths == 600) {
+      say("after ", tenths / 10, " s: ", bobs.size(), " Bobs are connected, with ",
+          unreadMiB(), " MiB unread");
+      bobsBySecond[tenths / 10] = bobs.size();
+      EXPECT_EQ(totals_->isFull(), tenths < 50) << "the server is full for 5 seconds";
+    }
+    for (const Client& bob : bobs) send(bob, tenths % 10 == 0 ? ping : "");
+  }
+  EXPECT_EQ(bobsBySecond[4], 100U) << "no connection is stalled before 5 seconds";
+  EXPECT_EQ(bobsBySecond[5], 90U) << "closing ten large connections is enough";
+  EXPECT_EQ(bobsBySecond[60], 0U) << "pings must not keep a connection open";
+  ASSERT_TRUE(isOpen(ada)) << "a client with nothing to read may stay silent";
+  serveAda(ada);
+}
+
+TEST_F(Example, UnfinishedRequests) {
+  const Client bob = connect();
+  const std::string bytes = grpc::framed(std::string(kMiB, 'x')).substr(0, kMiB);
+  constexpr std::size_t kFrameBytes = 16U << 10U;
+  for (std::uint32_t stream = 1; stream < 2 * 400; stream += 2) {
+    send(bob, ByHand::headers(stream, kPut));
+    for (std::size_t at = 0; at < kMiB && sessionOf(bob).find(stream);
+         at += kFrameBytes) {
+      send(bob, ByHand::frame(ByHand::Data, 0, stream, bytes.substr(at, kFrameBytes)));
+    }
+  }
+  const auto& streams = sessionOf(bob).streams_;
+  std::size_t buffered = 0;
+  for (const auto& [id, stream] : streams) {
+    buffered += stream.exchange->request.message.size();
+  }
+  say("Bob's 400 requests: ", streams.size(), " are buffered, ", 400 - streams.size(),
+      " are rejected");
+  say("buffered requests: ", inMiB(buffered), " MiB");
+  serveAda(connectAda());
+  EXPECT_LE(buffered, totals_->limits.all) << "requests must not exceed 256 MiB";
+}
+
+TEST_F(Example, LargeRange) {
+  int ranges = 0;
+  handle_ = [&](grpc::CallPtr call) {
+    const std::string method = call->request().method;
+    if (method == kWatch) return kept_.push_back(std::move(call));
+    if (method == kPut) return respond(std::move(call));
+    if (call->postpone()) return;
+    ++ranges;
+    call->holdUntilSent(std::make_shared<int>());  // stands for the reservation
+    call->answer(std::string(60 * kMiB, 'x'));
+  };
+  Client ada = connectAda();
+  request(ada, kRange);
+  say("Ada is still reading a response of 60 MiB");
+  const bool hasPut = request(ada, kPut) == 1;
+  say("her Put ", hasPut ? "starts" : "waits");
+  const bool hasWatch = request(ada, kWatch) == 1;
+  say("her watch ", hasWatch ? "starts" : "waits");
+  const bool hasRange = request(ada, kRange) == 1;
+  say("her second Range ", !hasRange     ? "waits"
+                           : ranges == 1 ? "starts, and is postponed"
+                                         : "gets its response");
+  ASSERT_TRUE(hasPut && hasWatch) << "a large response must not delay small calls";
+  ASSERT_EQ(ranges, 1) << "a second large response must wait";
+  send(ada, ByHand::window(1, 64 * kMiB));
+  say("Ada has read the response");
+  say("her second Range ", ranges == 2 ? "starts again, and gets its response" : "waits");
+  EXPECT_EQ(ranges, 2) << "the postponed call must start when Ada has read";
 }
 
 }  // namespace
