@@ -2,15 +2,24 @@
 // with the three slices of a compaction.
 #include <gtest/gtest.h>
 
+#include <algorithm>
+#include <functional>
 #include <memory>
 
+#include "apply/requests_test.hpp"
+#include "backend/backend.hpp"
+#include "csp/select.hpp"
 #include "mvcc/store.hpp"
 #include "story.hpp"
+#ifndef __wasm__
+#include "threads.hpp"
+#endif
 
 namespace story {
 namespace {
 
-using mvcc::Store;
+using apply::pb::CompactionRequest, apply::test::putOf;
+using backend::Backend, mvcc::Store;
 
 const Line kShared{
     .name = "shared",
@@ -18,13 +27,6 @@ const Line kShared{
     .text = "const bool isShared",
     .show =
         "use_count() = {std::shared_ptr<Node>(node).use_count()}, isShared = {isShared}"};
-const Line kSlice{.name = "slice",
-                  .file = "code/mvcc/compaction.cpp",
-                  .text = "bucket_.erase(",
-                  .show =
-                      "obsolete.size() = {obsolete.size()}, finishedCompactRev_ = "
-                      "{finishedCompactRev_}",
-                  .before = true};
 const Line kRebuilt{.name = "rebuilt",
                     .file = "code/mvcc/bucket.cpp",
                     .text = "const std::size_t end =",
@@ -58,22 +60,38 @@ class Chunks {
 };
 
 /// Puts `t` and 1,199 other keys, and then overwrites 500 of the others in turn.
-Store filledStore() {
+void fill(const std::function<void(const std::string&, const char*)>& put) {
   const auto key = [](int n) {
     return text(std::string(1, static_cast<char>('a' + n / 48)), 1000 + n);
   };
+  put("t", "old");
+  for (int n = 1; n < 1200; ++n) put(key(n), "v");
+  for (int n = 0; n < 1298; ++n) put(key(n % 500 * 2 + 1), "v");
+}
+
+Store filledStore() {
   Store store;
   store.deferRemoval(true);
-  EXPECT_EQ(store.put("t", "old"), 2);
-  for (int n = 1; n < 1200; ++n) store.put(key(n), "v");
-  for (int n = 0; n < 1298; ++n) store.put(key(n % 500 * 2 + 1), "v");
+  fill([&](const std::string& key, const char* value) { store.put(key, value); });
   EXPECT_EQ(store.currentRev(), 2499);
   return store;
 }
 
+/// Applies a request as the next entry of the member's log.
+void applyNext(Backend& member, apply::pb::Request request) {
+  static raftpb::Index index = 0;
+  member.apply(apply::test::entryOf(++index, std::move(request)));
+}
+
+void fillMember(Backend& member) {
+  fill([&](const std::string& key, const char* value) {
+    applyNext(member, putOf(key, value));
+  });
+  EXPECT_EQ(member.view().currentRev(), 2499);
+}
+
 void removeRecords(Story& story, Chunks& chunks, Store& store, const Store& view) {
   EXPECT_TRUE(store.compactSlice());
-  values(kSlice, "slice 1");
   EXPECT_EQ(store.size(), 2499 - 501);
   EXPECT_EQ(store.pass_->next.revision.main, 1002);
   EXPECT_EQ(store.index_.find("t")->second.changes_.size(), 1);
@@ -88,7 +106,6 @@ void removeRecords(Story& story, Chunks& chunks, Store& store, const Store& view
   EXPECT_EQ(restarted.size(), 1200);
 
   EXPECT_TRUE(store.compactSlice());
-  values(kSlice, "slice 2");
   EXPECT_EQ(values(kRebuilt, "slice 2"), "first = 2, end = 7");
   before.above = {{.from = 3, .to = 6, .text = "contain obsolete records"}};
   before.below = {{.from = 2, .to = 6, .text = "rebuilt"}};
@@ -97,7 +114,7 @@ void removeRecords(Story& story, Chunks& chunks, Store& store, const Store& view
   EXPECT_EQ(after.cells[2].text, "M 237");
 
   EXPECT_FALSE(store.compactSlice());
-  EXPECT_EQ(values(kSlice, "slice 3"), "obsolete.size() = 0, finishedCompactRev_ = 2500");
+  EXPECT_EQ(store.finishedCompactRev(), 2500);
   EXPECT_EQ(store.size(), 1200);
   EXPECT_EQ(*restarted.range(kAll), *store.range(kAll));
 }
@@ -137,6 +154,39 @@ std::string read(const Store& store) {
 
 constexpr int kMaxSlices = 6;
 
+#ifndef __wasm__
+/// Interrupts a read at the moment when it has found its keys, and has yet to copy them.
+struct Interruption : apply::ResponseBudget {
+  bool tryReserve(std::size_t /*bytes*/) override {
+    if (action) std::exchange(action, {})();
+    return true;
+  }
+
+  std::function<void()> action;
+};
+
+TEST(Example, LongRead) {
+  Backend& member = neverDestroyed<Backend>();
+  fillMember(member);
+  std::optional<Thread<void>> w;
+  Interruption midway;
+  midway.action = [&] {
+    w.emplace("W", [&member] { applyNext(member, putOf("t", "new")); });
+    say("W's put, in the middle of R's read: ", w->isBlocked() ? "blocked" : "applied");
+    EXPECT_FALSE(w->isBlocked());
+  };
+  const apply::Outcome outcome =
+      member.query(apply::pb::RangeRequest{.key = "a", .rangeEnd = "z"}, &midway);
+  const auto& kvs = std::get<apply::pb::RangeResponse>(outcome.response).kvs;
+  const auto t = std::ranges::find(kvs, "t", &mvcc::KeyValue::key);
+  ASSERT_TRUE(w && t != kvs.end());
+  say("R's response: ", kvs.size(), " keys, t = ", t->value.view());
+  EXPECT_EQ(t->value, "old");
+  EXPECT_FALSE(w->isBlocked());
+  EXPECT_EQ(read(member.view()), "1200 keys, t = new");
+}
+#endif
+
 TEST(Example, SharedIndex) {
   Store store = filledStore();
   const Store view = store;
@@ -159,6 +209,29 @@ TEST(Example, Slices) {
         hasMore ? "unfinished" : "finished");
   }
   EXPECT_FALSE(hasMore);
+  EXPECT_EQ(store.size(), 1200);
+}
+
+TEST(Example, SecondCompaction) {
+  Store store = filledStore();
+  store.put("t", "new");
+  EXPECT_FALSE(store.compact(2500));
+  bool hasMore = true;
+  for (int slice = 1; hasMore && slice <= kMaxSlices; ++slice) {
+    hasMore = store.compactSlice();
+    say("slice ", slice, ": ", store.size(), " records, ",
+        hasMore ? "unfinished" : "finished");
+    if (slice > 1) continue;
+    EXPECT_EQ(store.range({"a1002"})->at(0).modRevision, 4);
+    EXPECT_EQ(store.put("a1002", "new"), 2501);
+    EXPECT_FALSE(store.compact(2501));
+    say("W's put at 2501, and a compaction at 2501");
+  }
+  const bool isLeft = (*store.bucket().lowerBound({{4}})).first.revision.main == 4;
+  say("the record of revision 4 is ", isLeft ? "still there" : "gone");
+  EXPECT_FALSE(isLeft);
+  EXPECT_FALSE(hasMore);
+  EXPECT_EQ(store.size(), 1200);
 }
 
 TEST(Example, Order) {
@@ -178,21 +251,27 @@ TEST(Example, Order) {
 }
 
 TEST(Example, WholeStory) {
-  Store store = filledStore();
-  const Store view = store;  // R begins to read
-  store.put("t", "new");
-  (void)store.compact(2500);
-  say("a new read at 2499: ", store.range(kAll, 2499).error().message());
+  Backend member;
+  fillMember(member);
+  member.deferCompactions(1000);
+
+  const Store view = member.view();  // R begins to read
+  applyNext(member, putOf("t", "new"));
+  applyNext(member, CompactionRequest{.revision = 2500});
+  say("a new read at 2499: ", member.view().range({"t"}, 2499).error().message());
 
   for (int slice = 1; slice <= 3; ++slice) {
-    store.compactSlice();
-    const std::int64_t revision = store.put("t", "newer");
-    say("slice ", slice, ", then W's put at ", revision, ": ", store.size(), " records");
+    member.compactSlice();
+    applyNext(member, putOf("t", "newer"));
+    say("slice ", slice, ", then a put by W: ", member.view().size(), " records");
   }
-  say("the store: ", read(store));
+  say("the store: ", read(member.view()));
   say("R's view:  ", read(view));
-  EXPECT_FALSE(store.isCompacting());
+  EXPECT_FALSE(member.view().isCompacting());
+  EXPECT_EQ(member.view().size(), 1203);
   EXPECT_EQ(read(view), "1200 keys, t = old");
+  EXPECT_TRUE(csp::select(csp::recv(member.compactionPending, [] { return true; }),
+                          csp::otherwise([] { return false; })));
 }
 
 }  // namespace
