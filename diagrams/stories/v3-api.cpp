@@ -61,6 +61,27 @@ pb::Request putIfUnowned(const char* name) {
       .success = {{pb::PutRequest{.key = "owner", .value = name}}}};
 }
 
+pb::Request putOrReadOwner(const char* name) {
+  return pb::TxnRequest{
+      .compare = {{.target = pb::CompareTarget::Mod, .key = "owner", .modRevision = 0}},
+      .success = {{pb::PutRequest{.key = "owner", .value = name}}},
+      .failure = {{pb::RangeRequest{.key = "owner"}}}};
+}
+
+pb::Request putOtherKey() {
+  return pb::PutRequest{.key = "colour", .value = "blue"};
+}
+
+// Describes what a client finds in the response to a write.
+std::string describe(const apply::Outcome& outcome) {
+  const auto* txn = std::get_if<pb::TxnResponse>(&outcome.response);
+  if (txn == nullptr) return "OK";
+  if (txn->succeeded) return "OK, compare succeeded";
+  if (txn->responses.empty()) return "OK, compare failed";
+  const auto& range = std::get<pb::RangeResponse>(txn->responses.front().response);
+  return text("OK, compare failed, owner is ", range.kvs.at(0).value.view());
+}
+
 class Example : public testing::Test {
  protected:
   // Member 1 wins term 2, and its empty entry has index 9.
@@ -142,10 +163,17 @@ class Example : public testing::Test {
     return lastId_;
   }
 
-  void write(const std::string& what, NodeId id, const pb::Request& request) {
-    const bool isApplied = up_[id].store.outcomes.contains(propose(id, request));
-    const grpc::Status timeout = etcdserver::statusOf(base::Errc::DeadlineExceeded);
-    say(what, " at member ", id, ": ", isApplied ? "OK" : timeout.message);
+  // Returns the response, which is a timeout if the member has not applied the request.
+  std::string responseTo(std::uint64_t request, NodeId id) {
+    const auto& outcomes = up_[id].store.outcomes;
+    if (outcomes.contains(request)) return describe(outcomes.at(request));
+    return etcdserver::statusOf(base::Errc::DeadlineExceeded).message;
+  }
+
+  std::string write(const std::string& what, NodeId id, const pb::Request& request) {
+    const std::string response = responseTo(propose(id, request), id);
+    say(what, " at member ", id, ": ", response);
+    return response;
   }
 
   // Serves a Range without options, and says the result whenever there is one.
@@ -158,7 +186,7 @@ class Example : public testing::Test {
     if (etcdserver::wayOf(pb::RangeRequest{.key = "owner"}) == Way::Serializable) {
       return respond();
     }
-    if (!own.driver->tryFastRead(respond)) {
+    if (!usesConfirmer_ || !own.driver->tryFastRead(respond)) {
       own.driver->addRead(respond);
       own.driver->startReads();
     }
@@ -166,19 +194,70 @@ class Example : public testing::Test {
     if (!results_.contains(who)) say(who, "'s get at member ", id, " waits");
   }
 
-  // Returns the owner at the end.
-  std::string retryAfterARead(const pb::Request& request) {
+  // Member 3 forwards Ada's first copy, request 1, over a slow connection.
+  void writeAndTimeOut(const pb::Request& request) {
     isDelayed_ = [](const Message& m) { return m.type == raftpb::MessageType::MsgProp; };
     write("Ada's write", 3, request);
+    EXPECT_FALSE(up_[3].store.outcomes.contains(1));
+  }
+
+  void deliverFirstCopy() {
+    deliver(delayed_.at(0));
+    settle();
+    EXPECT_TRUE(up_[1].store.outcomes.contains(1));
+    say("Ada's first copy reaches the leader, and is applied: ", responseTo(1, 1));
+  }
+
+  // Returns the owner at the end.
+  std::string retryAfterARead(const pb::Request& request) {
+    writeAndTimeOut(request);
     get("Ada", 1);
     write("Ada's retry", 1, request);
     write("Bob's put", 1, put("Bob"));
     get("Bob", 1);
-    say("member 3's proposal reaches the leader, and is applied");
-    deliver(delayed_.at(0));
-    settle();
+    deliverFirstCopy();
     get("Bob", 1);
     return results_["Bob"];
+  }
+
+  // Ada's first copy takes the key before her retry and Bob's attempt.
+  void retryTooLate(pb::Request (*requestOf)(const char*), const char* response) {
+    writeAndTimeOut(requestOf("Ada"));
+    deliverFirstCopy();
+    EXPECT_EQ(write("Ada's retry", 1, requestOf("Ada")), response);
+    EXPECT_EQ(write("Bob's write", 1, requestOf("Bob")), response);
+    EXPECT_EQ(up_[1].store.owner(), "Ada (revision 2)");
+  }
+
+  // Member 1 proposes a put of another key, and `events` happen while its driver is
+  // writing that Ready to the disk.
+  void duringFsync(std::function<void()> events) {
+    Process& leader = up_[1];
+    leader.isDiskHung = true;
+    propose(1, putOtherKey());
+    const raft::Ready rd = leader.node->ready();
+    leader.disk.afterEachChange([&] {
+      if (events) std::exchange(events, nullptr)();
+    });
+    EXPECT_FALSE(leader.driver->process(rd));
+    leader.disk.afterEachChange([] {});
+    EXPECT_FALSE(events);
+    leader.node->advance(rd);
+    leader.isDiskHung = false;
+  }
+
+  // Returns whether Bob's get is served before the fsync ends.
+  bool getDuringFsync() {
+    write("Ada's put", 1, put("Ada"));
+    duringFsync([&] {
+      say("member 1 begins the fsync of entry 11");
+      get("Bob", 1);
+    });
+    const bool isServed = results_.contains("Bob");
+    say("the fsync ends");
+    settle();
+    EXPECT_EQ(results_["Bob"], "Ada (revision 2)");
+    return isServed;
   }
 
   // Bob reads at every tick, for at most a minute. Returns the leader at the end.
@@ -210,6 +289,7 @@ class Example : public testing::Test {
   std::function<bool(const Message&)> isDelayed_ = [](const Message&) { return false; };
   std::map<std::string, std::string> results_;  // of each client's last get
   std::uint64_t lastId_ = 0;
+  bool usesConfirmer_ = true;
 };
 
 TEST_F(Example, LaggingMember) {
@@ -230,6 +310,48 @@ TEST_F(Example, ReadAndRetry) {
 
 TEST_F(Example, GuardedRetry) {
   EXPECT_EQ(retryAfterARead(putIfUnowned("Ada")), "Bob (revision 3)");
+}
+
+TEST_F(Example, FirstCopyWins) {
+  retryTooLate(putIfUnowned, "OK, compare failed");
+}
+
+TEST_F(Example, RetryThatReads) {
+  retryTooLate(putOrReadOwner, "OK, compare failed, owner is Ada");
+}
+
+TEST_F(Example, SlowDiskWithoutConfirmer) {
+  usesConfirmer_ = false;
+  EXPECT_FALSE(getDuringFsync());
+}
+
+TEST_F(Example, SlowDisk) {
+  EXPECT_TRUE(getDuringFsync()) << "a get must not wait for the leader's disk";
+}
+
+TEST_F(Example, CommitAndFsync) {
+  isDelayed_ = [](const Message& m) { return m.type == raftpb::MessageType::MsgAppResp; };
+  const std::uint64_t request = propose(3, put("Ada"));
+  isDelayed_ = [](const Message&) { return false; };
+  for (Message& m : std::exchange(delayed_, {})) deliver(std::move(m));
+  up_[1].isApplying = false;
+  duringFsync([&] {
+    settle();
+    const server::Driver& leader = *up_[1].driver;
+    EXPECT_EQ(leader.commit_, 10U);
+    say("member 1 sends the commit index 10, and begins the fsync of entry 11");
+    EXPECT_EQ(responseTo(request, 3), "OK");
+    say("Ada's put at member 3: ", responseTo(request, 3));
+    say("member 1 has applied entry ", applied(1), ", and its confirmer has the index ",
+        leader.confirmer_.commit_);
+    get("Bob", 1);
+    say("member 1 applies entry 10");
+    up_[1].isApplying = true;
+    settle();
+    EXPECT_EQ(applied(1), 10U);
+    EXPECT_EQ(results_["Bob"], "Ada (revision 2)")
+        << "a get must see an acknowledged put";
+  });
 }
 
 TEST_F(Example, LateAcknowledgement) {
