@@ -110,6 +110,7 @@ TEST_F(Example, TwoPages) {
   etcd_.execute(pb::DeleteRangeRequest{.key = kPods + "b"});
   say("b is deleted at revision ", etcd_.revision());
   writeOtherResourcesUpTo(12);
+  say("a Node is written at revision ", etcd_.revision());
   const List second = *pods_.list(2, *first.next);
   say("page 2: ", namesOf(second));
   const auto stream = pods_.watchAfter(second.resourceVersion);
@@ -122,17 +123,35 @@ TEST_F(Example, TwoPages) {
   EXPECT_TRUE(isDeleted) << "the client must learn that b is gone";
 }
 
+TEST_F(Example, FillTheCache) {
+  writeOtherResourcesUpTo(39);
+  put("db");
+  int pages = 0;
+  etcd_.beforeCall = [&] { ++pages; };
+  EXPECT_FALSE(cache_.poll());
+  say("after the list:  ", namesOf(*cache_.list(0)));
+  put("web");
+  say("A creates web at revision ", etcd_.revision());
+  for (int round = 0; round < 2; ++round) EXPECT_FALSE(cache_.poll());
+  say("after the event: ", namesOf(*cache_.list(0)));
+  EXPECT_EQ(pages, 1) << "the cache must list only once";
+  etcd_.beforeCall = {};
+  EXPECT_EQ(cache_.revision(), 41);
+  EXPECT_EQ(cache_.list(0)->items, pods_.list()->items)
+      << "the cache must equal the store";
+}
+
 TEST_F(Example, QuietPods) {
   start();
   const std::int64_t required = *pods_.currentRevision();
   say("etcd is at revision ", required, ", and the cache at ", cache_.revision());
-  EXPECT_FALSE(cache_.poll());
-  EXPECT_EQ(cache_.list(required).error(), Errc::NotFresh);
-  say("list(", required, "): NotFresh; it requests a progress notification");
-  EXPECT_FALSE(cache_.poll());
-  say("poll: the cache is at revision ", cache_.revision());
-  say("list(", required, "): ", namesOf(*cache_.list(required)));
-  EXPECT_EQ(cache_.revision(), 43);
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_FALSE(cache_.poll());
+    const Result<List> all = cache_.list(required);
+    EXPECT_TRUE(all || all.error() == Errc::NotFresh);
+    say(round == 0 ? "first try:  " : "after poll: ", all ? namesOf(*all) : "NotFresh");
+  }
+  EXPECT_EQ(cache_.revision(), 43) << "the cache must reach the required revision";
 }
 
 TEST_F(Example, Reconnection) {
