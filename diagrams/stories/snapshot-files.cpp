@@ -139,14 +139,49 @@ TEST(Example, WithEntries) {
   }
 }
 
-TEST(Example, WholeStory) {
-  MemoryDisk disk;
-  DiskStorage storage = follower(disk, 5, kSegmentBytes);
+void runTo30000(DiskStorage storage) {
   EXPECT_FALSE(storage.save({.term = 2, .commit = 90}, {}, snapshot(90, 2)));
   for (Index first = 91, last = 1'000; last <= 30'000; first = last + 1, last += 1'000) {
     EXPECT_FALSE(storage.save({.term = 2, .commit = last}, entries(first, last, 2)));
     if (last % 10'000 == 0) EXPECT_FALSE(storage.save({}, {}, snapshot(last, 2)));
   }
+}
+
+// Changes one byte of the snapshot file `name`.
+void damage(MemoryDisk& disk, const std::string& name) {
+  const auto file = disk.open(name);
+  ASSERT_TRUE(file) << "the snapshot file " << name << " must exist";
+  EXPECT_FALSE((*file)->write(12, "?"));
+}
+
+TEST(Example, DamagedLocal) {
+  MemoryDisk disk;
+  runTo30000(follower(disk, 5, kSegmentBytes));
+  damage(disk, "0000000000000002-0000000000007530.snap");
+  const std::string outcome = restart(disk, kSegmentBytes);
+  report("snapshot 30000 is damaged; a restart finds:", {outcome});
+  EXPECT_EQ(outcome, "snapshot 20000/t2, log 20001/t2..30000/t2, term 2, commit 30000")
+      << "the older snapshot and the WAL must replace a damaged local snapshot";
+}
+
+TEST(Example, DamagedReceived) {
+  for (const Index last : {5, 92}) {
+    MemoryDisk disk;
+    EXPECT_FALSE(
+        follower(disk, last).save({.term = 2, .commit = 90}, {}, snapshot(90, 2)));
+    damage(disk, "0000000000000002-000000000000005a.snap");
+    const std::string outcome = restart(disk);
+    report(text("snapshot 90 is damaged; the follower whose log ended at ",
+                entryId(last, 1), ":"),
+           {outcome});
+    EXPECT_TRUE(outcome.starts_with("refuses to start"))
+        << "a follower must not start without the snapshot that it has acknowledged";
+  }
+}
+
+TEST(Example, WholeStory) {
+  MemoryDisk disk;
+  runTo30000(follower(disk, 5, kSegmentBytes));
   disk.powerCuts([](MemoryDisk& after) {
     const std::vector<std::string> names = *after.names();
     for (const std::string& name : names) say(name);
