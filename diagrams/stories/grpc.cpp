@@ -6,7 +6,6 @@
 #include <poll.h>
 #include <sys/eventfd.h>
 
-#include <cstdlib>
 #include <deque>
 
 #include "grpc/served_test.hpp"
@@ -21,17 +20,6 @@ extern "C" int eventfd_read(int descriptor, eventfd_t* value) {
   if (const auto action = std::exchange(beforeClearingBell, {})) action();
   return ::read(descriptor, value, sizeof *value) < 0 ? -1 : 0;
 }
-
-// A session can reach the HTTP/1.1 server's library, but no run makes an HTTP request.
-#define NEVER_CALLED(name) \
-  extern "C" void name() { \
-    std::abort();          \
-  }
-NEVER_CALLED(MHD_get_daemon_info)
-NEVER_CALLED(MHD_get_timeout)
-NEVER_CALLED(MHD_http_unescape)
-NEVER_CALLED(MHD_resume_connection)
-NEVER_CALLED(MHD_run)
 
 namespace story {
 namespace {

@@ -36,6 +36,7 @@ LINKS = re.compile(r"^// Links: (.+)", re.MULTILINE)
 LIBRARIES = {
     "<gmock/": "-lgmock",
     "<httplib.h>": "-lcpp-httplib",
+    "<microhttpd.h>": "-lmicrohttpd -lgnutls",
     "<nghttp2/": "-lnghttp2",
     "<openssl/": "-lssl -lcrypto",
     "<zlib.h>": "-lz",
