@@ -105,14 +105,16 @@ class Exercises(SphinxDirective):
 
     def elsewhere(self, slug: str) -> list[nodes.Node]:
         """Links to the exercises of this chapter's folder that a sibling lists. Each link has its
-        exercise's anchor, so the address that the exercise's id suggests still works."""
+        exercise's anchor, so the address that the exercise's id suggests still works. The style
+        sheet shows a link only to a reader who came by that address."""
         links = []
         for exercise in self.load(exercise_files.in_folder(story.load(self.env.srcdir), slug)):
             if exercise.chapter != slug:
                 where = f":chapter:`{exercise.chapter}`"
                 text = _("The exercise ``{id}`` is in {chapter}.", id=exercise.id, chapter=where)
                 said = own(self.state, text, self.lineno)
-                links.append(make("p", *said, id=f"exercise-{exercise.path.name}"))
+                anchor = f"exercise-{exercise.path.name}"
+                links.append(make("p", *said, id=anchor, class_="exercise-elsewhere"))
         return links
 
     def show(self, exercise):
