@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from html import escape
 
-from weave.pages import measured
+from weave.pages import measured, words
 from weave.pages.measured import Block, Plot, Table
 from weave.pages.words import _
 
@@ -39,6 +39,8 @@ def _block(block: Block) -> str:
 
 def _table(table: Table) -> str:
     columns = list(zip(*table.rows))
+    labels = [words.text(text, "heading of a table of results") for text in table.head]
+    shown = zip(*map(_translated, table.head, columns))
     widths = [max(map(len, [head, *column])) for head, column in zip(table.head, columns)]
     # Each column's CSS class: "long" text may wrap, "numeric" has only numbers, else "short".
     kinds = [
@@ -51,14 +53,20 @@ def _table(table: Table) -> str:
     ]
     head = "".join(
         f'<th scope="col" class="{kind}">{escape(text)}</th>' if text else "<td></td>"
-        for text, kind in zip(table.head, kinds)
+        for text, kind in zip(labels, kinds)
     )
-    rows = "".join(f"<tr>{''.join(map(_cell, row, table.head, kinds))}</tr>" for row in table.rows)
+    rows = "".join(f"<tr>{''.join(map(_cell, row, labels, kinds))}</tr>" for row in shown)
     stacked = " stacked" * (sum(widths) + 2 * (len(widths) - 1) > PHONE_CHARACTERS)
     return (
         f'<table class="measured-table{stacked}"><thead><tr>{head}</tr></thead>'
         f"<tbody>{rows}</tbody></table>"
     )
+
+
+def _translated(heading: str, column: tuple[str, ...]) -> list[str]:
+    """Translates the descriptions of bugs. Names and numbers stay as the program prints them."""
+    is_prose = heading.endswith("bug")
+    return [words.text(cell, "a planted bug") if is_prose else cell for cell in column]
 
 
 def _cell(text: str, heading: str, kind: str) -> str:
@@ -77,7 +85,9 @@ def _plot(plot: Plot) -> str:
     elif COST.search(text):
         better = _("lower is better")
     # The output abbreviates this heading to fit its column.
-    title = _("requests a second") if plot.title == "a second" else escape(plot.title)
+    title = _("requests a second")
+    if plot.title != "a second":
+        title = escape(words.text(plot.title, "title of a chart"))
     note = f" <span>({better})</span>" if better else ""
     cases = "".join(_case(label, case) for label, case in plot.cases.items() if case)
     return f'<table class="measured-plot"><caption>{title}{note}</caption>{cases}</table>'

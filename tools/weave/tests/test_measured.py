@@ -87,3 +87,10 @@ def test_no_number_of_a_saved_result_is_lost(file):
     if html := measured_html.view(text):
         shown = unescape(re.sub(r"<[^>]*>", " ", html.replace("<wbr>", "")))
         assert not numbers(text.replace("p99", "")) - numbers(shown)
+
+
+def test_an_edition_translates_the_headings_and_the_bugs_but_no_other_cell(monkeypatch):
+    monkeypatch.setattr(measured_html.words, "text", lambda english, _hint: english.upper())
+    html = measured_html.view("planted bug  test\nno fsync     a.b\nno vote      c.d")
+    cells = re.findall(r">([^<]+)</t[hd]>", html)
+    assert cells == ["PLANTED BUG", "TEST", "NO FSYNC", "a.b", "NO VOTE", "c.d"]
