@@ -10,8 +10,9 @@ namespace {
 
 using Trace = std::vector<sim::TraceLine>;
 
-// Returns the lines of `late_append` that concern entry 12, at their numbers, and leaves
-// the other lines empty. The simulator's sources cannot be compiled into a story.
+// Returns a copy of lines 19, 26 and 31 to 40 of `late_append`, at their numbers, and
+// leaves the other lines empty. The simulator would bring the whole server into the
+// story.
 Trace lateAppend() {
   Trace trace(40);
   const auto set = [&](std::size_t number, const char* event, raft::NodeId node,
@@ -25,34 +26,45 @@ Trace lateAppend() {
   set(32, "SendAppendEntriesResponse", 2, 12, 10, {"MsgAppResp", 2, 1, 1, 12});
   set(33, "ReceiveAppendEntriesRequest", 2, 12, 10, {"MsgApp", 1, 2, 1, 10, 1});
   set(34, "SendAppendEntriesResponse", 2, 12, 10, {"MsgAppResp", 2, 1, 1, 11});
+  set(35, "Ready", 2, 12, 10);
   set(36, "ReceiveAppendEntriesResponse", 1, 12, 10, {"MsgAppResp", 2, 1, 1, 12});
   set(37, "Commit", 1, 12, 12);
+  set(38, "SendAppendEntriesRequest", 1, 12, 12, {"MsgApp", 1, 2, 1, 12, 0});
   set(39, "ReceiveAppendEntriesResponse", 1, 12, 12, {"MsgAppResp", 2, 1, 1, 11});
   set(40, "Commit", 1, 12, 12);
   return trace;
 }
 
-std::vector<std::size_t> results;
-
-void validate(const char* name, const Trace& trace) {
-  const std::size_t line = results.emplace_back(sim::firstRejectedLine(trace));
-  say(name, ": ", line == 0 ? "accepted" : text("rejected at line ", line));
+// Returns that trace with only the lines that have these numbers.
+Trace linesOf(std::initializer_list<std::size_t> numbers) {
+  const Trace all = lateAppend();
+  Trace trace(all.size());
+  for (const std::size_t number : numbers) trace[number - 1] = all[number - 1];
+  return trace;
 }
 
-void validateThreeTraces() {
-  Trace trace = lateAppend();  // line n is trace[n - 1]
-  validate("the correct follower", trace);
-
-  trace[33].message.index = trace[38].message.index = 12;
-  validate("node 2 acknowledges its whole log", trace);
-
-  trace.resize(38);
-  validate("that acknowledgement is lost", trace);
+std::size_t validate(const char* name, const Trace& trace) {
+  const std::size_t line = sim::firstRejectedLine(trace);
+  say(name, ": ", line == 0 ? "accepted" : text("rejected at line ", line));
+  return line;
 }
 
 TEST(Example, ThreeTraces) {
-  validateThreeTraces();
-  EXPECT_EQ(results, (std::vector<std::size_t>{0, 39, 0}));
+  Trace trace = linesOf({31, 32, 33, 34, 36, 38, 39});
+  EXPECT_EQ(validate("the correct follower", trace), 0U);
+
+  trace[34 - 1].message.index = trace[39 - 1].message.index = 12;
+  EXPECT_EQ(validate("node 2 acknowledges its whole log", trace), 39U);
+
+  trace.resize(38);
+  EXPECT_EQ(validate("that acknowledgement is lost", trace), 0U);
+}
+
+TEST(Example, TwoCommits) {
+  EXPECT_EQ(validate("the correct leader", lateAppend()), 0U)
+      << "a leader may receive its own acknowledgement";
+  EXPECT_EQ(validate("a commit without acknowledgements", linesOf({31, 32, 37})), 37U)
+      << "a commit needs a majority";
 }
 
 TEST(Diagrams, LateAppend) {
