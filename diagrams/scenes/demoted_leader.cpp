@@ -15,7 +15,7 @@ void requestAndDemote(scenes::Recorder& recorder) {
   };
   explore::ReportedModel model;
   const scenes::Thread handler("handler", [&] {
-    recorder.call("timeToLive()");
+    recorder.call("naiveTimeToLive()");
     const auto ttl = model.naiveTimeToLive();
     recorder.returns(ttl ? "TTL " + std::to_string(*ttl) : "not the leader");
   });
