@@ -88,8 +88,8 @@ Error Wal::saveMetadata(std::string metadata) {
 }
 
 #endif
-// Truncates the current segment after its last record, to free the unused preallocated
-// space, and starts the next segment.
+// Starts the next segment. The current one is full, so the resize changes it only if
+// recovery has left zeros after its last record.
 Error Wal::cut() {
   if (!failed_) failed_ = file_->resize(offset_);
   if (const Error error = sync()) return error;
