@@ -177,9 +177,9 @@ void StateFiles::tell(std::uint64_t size, Error why) {
   const std::uint64_t logMb = kRoomForTheLog / kMegabyte;
   logger_(raft::Level::Failure,
           base::text("cannot store the leader's database: ", why.message(), " — ",
-                     databaseMb + logMb, " MB of disk space must be free (", databaseMb,
-                     " MB for the database and ", logMb,
-                     " MB for the log); the leader retries automatically"));
+                     databaseMb + logMb, " MiB of disk space must be free (", databaseMb,
+                     " MiB for the database and ", logMb,
+                     " MiB for the log); the leader retries automatically"));
 }
 
 }  // namespace server

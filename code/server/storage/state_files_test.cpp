@@ -152,7 +152,7 @@ TEST_F(LeadersDatabase, IsRejectedAtTheFirstChunkIfTheDiskIsFull) {
     EXPECT_EQ(arriving->add(databaseOf(9).substr(0, 100)), std::errc::no_space_on_device);
   }
   ASSERT_EQ(lines_.size(), 1U);
-  EXPECT_NE(lines_.front().find("and 128 MB for the log"), std::string::npos);
+  EXPECT_NE(lines_.front().find("and 128 MiB for the log"), std::string::npos);
   EXPECT_TRUE(disk_.names()->empty());
   disk_.isFull = false;
   EXPECT_FALSE(arrive(20, databaseOf(9)));
