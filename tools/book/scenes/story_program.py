@@ -95,6 +95,8 @@ def build(
     if TEXT_HEADER not in files:
         files[TEXT_HEADER] = (ROOT / TEXT_HEADER).read_text(encoding="utf-8")
     together = sorted(name for name in files if name.endswith(".cpp") and name not in apart)
+    # After another module has included <iomanip>, the core's `quoted` would mean `std::quoted`.
+    together.sort(key=lambda name: not name.startswith(("code/base/", "code/raft/")))
     files["stage.cpp"] = "".join(f'#include "{name}"\n' for name in together)
     files["test.cpp"] = f'#line 1 "{source.name}"\n{story or source.read_text(encoding="utf-8")}'
     files["code/executed.hpp"] = PRELUDE
