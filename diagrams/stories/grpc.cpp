@@ -38,6 +38,23 @@ std::size_t inMiB(std::size_t bytes) {
   return (bytes + kMiB / 2) / kMiB;
 }
 
+// Stands for the budget of the next chapter, but only counts.
+std::size_t reservedBytes = 0;
+std::shared_ptr<void> reserve(std::size_t bytes) {
+  reservedBytes += bytes;
+  return {&reservedBytes, [bytes](void*) { reservedBytes -= bytes; }};
+}
+
+void reserveAndAnswer(grpc::CallPtr call) {
+  call->holdUntilSent(reserve(60 * kMiB));
+  call->answer(std::string(60 * kMiB, 'x'));
+}
+
+void postponeOrAnswer(grpc::CallPtr call) {
+  if (call->postpone()) return;  // true while the connection has a backlog
+  reserveAndAnswer(std::move(call));
+}
+
 struct Client {
   std::shared_ptr<grpc::Account> account;
   std::uint32_t lastStream = UINT32_MAX;  // the first stream is 1
@@ -119,6 +136,17 @@ class Example : public testing::Test {
     const bool isServed = request(ada, kPut) == 1 && sessionOf(ada).streams_.empty();
     say("Ada's Put ", isServed ? "starts, and gets its response" : "waits");
     EXPECT_TRUE(isServed) << "other clients must not delay Ada";
+  }
+
+  // Ada opens 1,000 watches, and returns whether her Put then starts.
+  bool putStartsAfterWatches() {
+    keepCalls();
+    Client ada = connectAda();
+    const int watches = request(ada, kWatch, 1000);
+    EXPECT_EQ(watches, 1000) << "all watches must start";
+    const bool hasPut = request(ada, kPut) == 1;
+    say(watches, " watches are open, and Ada's Put ", hasPut ? "starts" : "waits");
+    return hasPut;
   }
 
   // Plays the I/O thread until epoll would put it to sleep.
@@ -270,34 +298,64 @@ TEST_F(Example, UnfinishedRequests) {
   EXPECT_LE(buffered, totals_->limits.all) << "requests must not exceed 256 MiB";
 }
 
+TEST_F(Example, RapidReset) {
+  keepCalls();
+  const Client bob = connect();
+  bool isAccepted = true;
+  for (std::uint32_t stream = 1; isAccepted && stream < 2 * 10'000; stream += 2) {
+    send(bob, ByHand::call(stream, kRange, ""));
+    isAccepted = connectionOf(bob).take(
+        ByHand::frame(ByHand::Reset, 0, stream, {"\0\0\0\x08", 4}));
+  }
+  say("with one open stream at a time, Bob starts ", started_, " calls");
+  say("his connection ", isAccepted ? "stays open" : "is closed");
+  EXPECT_FALSE(isAccepted) << "too many resets must close the connection";
+  EXPECT_EQ(started_, 5001) << "5,000 resets in a second are allowed";
+}
+
 TEST_F(Example, LargeRange) {
-  int ranges = 0;
-  handle_ = [&](grpc::CallPtr call) {
-    const std::string method = call->request().method;
-    if (method == kWatch) return kept_.push_back(std::move(call));
-    if (method == kPut) return respond(std::move(call));
-    if (call->postpone()) return;
-    ++ranges;
-    call->holdUntilSent(std::make_shared<int>());  // stands for the reservation
-    call->answer(std::string(60 * kMiB, 'x'));
-  };
   Client ada = connectAda();
+  handle_ = reserveAndAnswer;
   request(ada, kRange);
-  say("Ada is still reading a response of 60 MiB");
+  handle_ = respond;
+  say("Ada is still reading: answers = ", inMiB(ada.account->answers),
+      " MiB, reserved = ", inMiB(ada.account->reserved), " MiB");
   const bool hasPut = request(ada, kPut) == 1;
   say("her Put ", hasPut ? "starts" : "waits");
-  const bool hasWatch = request(ada, kWatch) == 1;
-  say("her watch ", hasWatch ? "starts" : "waits");
-  const bool hasRange = request(ada, kRange) == 1;
-  say("her second Range ", !hasRange     ? "waits"
-                           : ranges == 1 ? "starts, and is postponed"
-                                         : "gets its response");
-  ASSERT_TRUE(hasPut && hasWatch) << "a large response must not delay small calls";
-  ASSERT_EQ(ranges, 1) << "a second large response must wait";
-  send(ada, ByHand::window(1, 64 * kMiB));
-  say("Ada has read the response");
-  say("her second Range ", ranges == 2 ? "starts again, and gets its response" : "waits");
-  EXPECT_EQ(ranges, 2) << "the postponed call must start when Ada has read";
+  EXPECT_TRUE(hasPut) << "a large response must not delay small calls";
+}
+
+TEST_F(Example, FiveReservations) {
+  handle_ = reserveAndAnswer;
+  Client bob = connect();
+  const int started = request(bob, kRange, 5);
+  say("Bob's 5 calls: ", started, " start, and reserve ", inMiB(reservedBytes), " MiB");
+  EXPECT_EQ(inMiB(reservedBytes), 300U) << "isBehind ignores reserved responses";
+}
+
+TEST_F(Example, PostponedRanges) {
+  handle_ = postponeOrAnswer;
+  Client bob = connect();
+  const auto& postponed = sessionOf(bob).postponed_;
+  request(bob, kRange, 5);
+  say("Bob's 5 calls: ", postponed.size(), " are postponed, ", inMiB(reservedBytes),
+      " MiB are reserved");
+  ASSERT_EQ(postponed.size(), 4U) << "only one large response may be unread";
+  EXPECT_EQ(started_, 5) << "a postponed call must not start during the backlog";
+  send(bob, ByHand::window(0, 64 * kMiB) + ByHand::window(1, 64 * kMiB));
+  say("Bob reads one: ", postponed.size(), " are postponed, ", inMiB(reservedBytes),
+      " MiB are reserved");
+  EXPECT_EQ(postponed.size(), 3U) << "a postponed call must start when Bob has read";
+  EXPECT_EQ(inMiB(reservedBytes), 60U) << "a sent response must free its reservation";
+}
+
+TEST_F(Example, WatchesAsShortCalls) {
+  totals_->kindOf = [](std::string_view) { return grpc::CallKind::Short; };
+  EXPECT_FALSE(putStartsAfterWatches()) << "1,000 short calls are in progress";
+}
+
+TEST_F(Example, LongLivedWatches) {
+  EXPECT_TRUE(putStartsAfterWatches()) << "watches must not delay short calls";
 }
 
 }  // namespace
