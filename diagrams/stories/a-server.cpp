@@ -374,7 +374,10 @@ TEST_F(Example, WaitForIndex) {
   server::Applier& applier = up_[1].driver->applier();
   const raft::Index index = log(1).lastIndex();  // 9, just after the proposal
   applier.whenApplied(index, [] { say("client: milk was added"); });
+  bool isCalledBack = false;
+  applier.whenApplied(index, [&] { isCalledBack = true; });
   electAndReconnect();
+  EXPECT_TRUE(isCalledBack) << "another entry at the index ends the wait";
   sayProgress(1);
   EXPECT_EQ(applied(1), 9U);
   EXPECT_EQ(list(1), "[]");
@@ -459,10 +462,13 @@ TEST_F(Example, Whole) {
   resumeApplication();
   say("member 1 saves snapshot ", snapshotIndex(1), "; its log starts at ",
       log(1).firstIndex());
+  EXPECT_EQ(snapshotIndex(1), 11U);
+  EXPECT_GT(log(1).firstIndex(), 9U) << "member 3 must need the snapshot";
   say("member 3 reconnects; its log ends at ", lastEntry(3));
   partitioned_ = raft::kNone;
   passSeconds(1);
   say("member 3 restores snapshot ", snapshotIndex(3));
+  EXPECT_EQ(snapshotIndex(3), 11U);
   if (isReady(propose("jam"))) say("client: jam was added");
   for (const NodeId id : {1, 2, 3}) {
     sayProgress(id);
