@@ -3,7 +3,7 @@
 // that serve the requests, so a run can pause any of them and delay any message.
 #include <gtest/gtest.h>
 
-#include "apply/apply.hpp"
+#include "backend/backend.hpp"
 #include "etcdserver/rpc/checks.hpp"
 #include "etcdserver/rpc/rpctypes.hpp"
 #include "etcdserverpb/codec.hpp"
@@ -19,35 +19,23 @@ using etcdserver::Way;
 using raft::NodeId;
 using raftpb::Message;
 
-struct Store final : server::Application {
-  void apply(const raftpb::Entry& entry) override {
-    const auto result = apply::applyEntry(state, entry);
-    outcomes[result->id] = result->outcome;
-  }
-  std::string save() const override { return {}; }
-  void restore(std::string_view) override {}
-
-  std::string owner() const {
-    const auto found = state.kv.range({.key = "owner"});
-    if (found->empty()) return "no owner";
-    return text(found->front().value.view(), " (revision ", found->front().modRevision,
-                ")");
-  }
-
-  apply::State state;
-  std::map<std::uint64_t, apply::Outcome> outcomes;  // by request ID
-};
-
 struct Process {
   fs::MemoryDisk disk;
   server::Cluster cluster{2};
-  Store store;
+  backend::Backend store;
   server::State state{cluster, store};
   std::optional<server::Member> member;
   std::unique_ptr<server::Driver> driver;
   std::optional<raft::RawNode> node;
   bool isApplying = true;
   bool isDiskHung = false;
+
+  std::string owner() const {
+    const apply::Outcome outcome = store.query(pb::RangeRequest{.key = "owner"});
+    const auto& found = std::get<pb::RangeResponse>(outcome.response).kvs;
+    if (found.empty()) return "no owner";
+    return text(found[0].value.view(), " (revision ", found[0].modRevision, ")");
+  }
 };
 
 pb::Request put(const char* name) {
@@ -158,20 +146,25 @@ class Example : public testing::Test {
     EXPECT_EQ(etcdserver::wayOf(request), Way::ByTheLog);
     const pb::InternalRaftRequest entry{.header = pb::RequestHeader{.id = ++lastId_},
                                         .request = request};
+    outcomes_[lastId_] = up_[id].store.applied.add(lastId_);
     EXPECT_FALSE(up_[id].node->propose(pb::marshal(entry)));
     settle();
     return lastId_;
   }
 
-  // Returns the response, which is a timeout if the member has not applied the request.
-  std::string responseTo(std::uint64_t request, NodeId id) {
-    const auto& outcomes = up_[id].store.outcomes;
-    if (outcomes.contains(request)) return describe(outcomes.at(request));
+  // Returns whether the member that proposed the request has applied it.
+  bool hasOutcome(std::uint64_t request) { return outcomes_.at(request).size() > 0; }
+
+  // Returns the response, which is a timeout if the request has no outcome.
+  std::string responseTo(std::uint64_t request) {
+    if (hasOutcome(request)) return describe(*outcomes_.at(request).recv());
     return etcdserver::statusOf(base::Errc::DeadlineExceeded).message;
   }
 
   std::string write(const std::string& what, NodeId id, const pb::Request& request) {
-    const std::string response = responseTo(propose(id, request), id);
+    const base::Error refusal = etcdserver::check(request, 128);
+    const std::string response = refusal ? etcdserver::statusOf(refusal).message
+                                         : responseTo(propose(id, request));
     say(what, " at member ", id, ": ", response);
     return response;
   }
@@ -180,7 +173,7 @@ class Example : public testing::Test {
   void get(const std::string& who, NodeId id) {
     Process& own = up_[id];
     const auto respond = [this, who, id, &own] {
-      results_[who] = own.store.owner();
+      results_[who] = own.owner();
       say(who, "'s get at member ", id, ": ", results_[who]);
     };
     if (etcdserver::wayOf(pb::RangeRequest{.key = "owner"}) == Way::Serializable) {
@@ -198,14 +191,14 @@ class Example : public testing::Test {
   void writeAndTimeOut(const pb::Request& request) {
     isDelayed_ = [](const Message& m) { return m.type == raftpb::MessageType::MsgProp; };
     write("Ada's write", 3, request);
-    EXPECT_FALSE(up_[3].store.outcomes.contains(1));
+    EXPECT_FALSE(hasOutcome(1));
   }
 
   void deliverFirstCopy() {
     deliver(delayed_.at(0));
     settle();
-    EXPECT_TRUE(up_[1].store.outcomes.contains(1));
-    say("Ada's first copy reaches the leader, and is applied: ", responseTo(1, 1));
+    EXPECT_TRUE(hasOutcome(1));
+    say("Ada's first copy reaches the leader, and is applied: ", responseTo(1));
   }
 
   // Returns the owner at the end.
@@ -226,7 +219,7 @@ class Example : public testing::Test {
     deliverFirstCopy();
     EXPECT_EQ(write("Ada's retry", 1, requestOf("Ada")), response);
     EXPECT_EQ(write("Bob's write", 1, requestOf("Bob")), response);
-    EXPECT_EQ(up_[1].store.owner(), "Ada (revision 2)");
+    EXPECT_EQ(up_[1].owner(), "Ada (revision 2)");
   }
 
   // Member 1 proposes a put of another key, and `events` happen while its driver is
@@ -278,7 +271,7 @@ class Example : public testing::Test {
     const NodeId leader = up_[3].driver->lead();
     say("after ", ticks / 10, ".", ticks % 10, " s: ", reads, " gets served, and member ",
         leader, " leads");
-    EXPECT_FALSE(up_[1].store.outcomes.contains(request));
+    EXPECT_FALSE(hasOutcome(request));
     write("a new put", 3, put("Ada"));
     return leader;
   }
@@ -288,9 +281,35 @@ class Example : public testing::Test {
   std::vector<Message> network_, delayed_;
   std::function<bool(const Message&)> isDelayed_ = [](const Message&) { return false; };
   std::map<std::string, std::string> results_;  // of each client's last get
+  std::map<std::uint64_t, csp::Channel<apply::Outcome>> outcomes_;  // by request ID
   std::uint64_t lastId_ = 0;
   bool usesConfirmer_ = true;
 };
+
+TEST_F(Example, FirstPut) {
+  for (auto& [id, own] : up_) own.isApplying = false;
+  const std::uint64_t request = propose(1, put("Ada"));
+  say("member 1 proposes Ada's put, and entry ", up_[1].driver->commit_, " is committed");
+  for (const NodeId id : {3, 2, 1}) {
+    up_[id].isApplying = true;
+    settle();
+    EXPECT_EQ(up_[id].owner(), "Ada (revision 2)");
+    EXPECT_EQ(hasOutcome(request), id == 1);
+    say("member ", id, " applies entry ", applied(id), ": the owner is ", up_[id].owner(),
+        "; her call ",
+        hasOutcome(request) ? "ends with " + responseTo(request) : "waits");
+  }
+}
+
+TEST_F(Example, DeleteAndPut) {
+  write("Ada's put", 1, put("Ada"));
+  write("Bob's transaction", 1,
+        pb::TxnRequest{.success = {{pb::DeleteRangeRequest{.key = "owner"}},
+                                   {pb::PutRequest{.key = "owner", .value = "Bob"}}}});
+  EXPECT_EQ(up_[1].driver->log().lastIndex(), 10U);
+  EXPECT_EQ(up_[1].owner(), "Ada (revision 2)");
+  say("the log still ends at entry ", up_[1].driver->log().lastIndex());
+}
 
 TEST_F(Example, LaggingMember) {
   up_[3].isApplying = false;
@@ -340,8 +359,8 @@ TEST_F(Example, CommitAndFsync) {
     const server::Driver& leader = *up_[1].driver;
     EXPECT_EQ(leader.commit_, 10U);
     say("member 1 sends the commit index 10, and begins the fsync of entry 11");
-    EXPECT_EQ(responseTo(request, 3), "OK");
-    say("Ada's put at member 3: ", responseTo(request, 3));
+    EXPECT_TRUE(hasOutcome(request));
+    say("Ada's put at member 3: ", responseTo(request));
     say("member 1 has applied entry ", applied(1), ", and its confirmer has the index ",
         leader.confirmer_.commit_);
     get("Bob", 1);
