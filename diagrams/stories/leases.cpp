@@ -131,13 +131,14 @@ struct Members : lease::Trio {
     EXPECT_EQ(isEarly, expectsHarm);
   }
 
-  /// Runs the leader's round every 100 ms until it revokes the lease.
-  void runUntilRevoked(NodeId id, Millis now) {
+  /// Runs the leader's round every 100 ms until it revokes the lease, and returns when.
+  Millis runUntilRevoked(NodeId id, Millis now) {
     while (now < 60'000 && round(id, now) != Action::Propose) now += 100;
     proposeDecision(id);
     say(seconds(now), ": member ", id, " revokes the lease");
     report(id, now);
     EXPECT_FALSE(hasLock(id));
+    return now;
   }
 
   std::map<NodeId, lease::Rounds> allRounds;
@@ -314,7 +315,16 @@ TEST(Example, BusySecond) {
   say("1000 rounds in one second: ", members.confirmations, " confirmations");
   EXPECT_EQ(members.confirmations, 10);
   members.promised = 11'999;
-  members.runUntilRevoked(1, 2'000);
+  EXPECT_EQ(members.runUntilRevoked(1, 2'000), 12'100) << "one grace period late";
+
+  Members slow;
+  lease::Rounds& rounds = slow.rounds(1);
+  ASSERT_EQ(rounds.begin({.keepAlives = {kLease}, .cutoff = 1'000}, slow.view(1, 1'000)),
+            Action::Confirm);
+  ASSERT_EQ(rounds.afterConfirm(true, slow.view(1, 1'150)), Action::Answer);
+  EXPECT_EQ(rounds.begin({.keepAlives = {kLease}, .cutoff = 1'150}, slow.view(1, 1'150)),
+            Action::Confirm)
+      << "a confirmation is only as fresh as its request";
 }
 
 TEST(Example, SlowRevocation) {
@@ -329,6 +339,10 @@ TEST(Example, SlowRevocation) {
                       Action::ProposeAgain;
   say("24.7 s: not applied yet; the round ", goesOn ? "proposes a marker" : "ends");
   if (goesOn) {
+    for (const pb::Request& request : members.rounds(2).requests()) {
+      EXPECT_FALSE(std::holds_alternative<pb::LeaseRevokeRequest>(request))
+          << "a revocation that may be in flight must not be repeated";
+    }
     members.proposeDecision(2);
   } else {
     members.keepAlive(2, 24'700);
