@@ -145,6 +145,43 @@ TEST(Story, Compaction) {
   EXPECT_EQ(view.range({"t"}, 2499)->at(0).value, "old");
 }
 
+/// Draws what has become of the records that `before` has at revisions 2 to 9.
+Row oldestRecords(const std::string& label, const Store& store, const Store& before) {
+  Row row{.label = label, .from = 2, .isEvent = true};
+  for (std::int64_t revision = 2; revision <= 9; ++revision) {
+    const std::string& key = before.bucket().at({{revision}}).key;
+    const bool isStored =
+        (*store.bucket().lowerBound({{revision}})).first.revision.main == revision;
+    const auto found = store.range({key}, std::max(revision, store.compactRev()));
+    const bool isReadable = found->at(0).modRevision == revision;
+    row.cells.push_back({.text = isStored ? key : "",
+                         .look = !isStored    ? "absent"
+                                 : isReadable ? "filled"
+                                              : "waiting"});
+  }
+  return row;
+}
+
+TEST(Story, TwoParts) {
+  Store store = filledStore();
+  store.put("t", "new");
+  const Store before = store;
+  EXPECT_FALSE(store.compact(2500));
+  const Row logical = oldestRecords("logical part", store, before);
+  EXPECT_TRUE(store.compactSlice());
+  const Row physical = oldestRecords("slice 1", store, before);
+  for (std::size_t revision = 2; revision <= 9; ++revision) {
+    const bool stays = revision > 2 && revision % 2 == 0;
+    EXPECT_EQ(logical.cells[revision - 2].look, stays ? "filled" : "waiting");
+    EXPECT_EQ(physical.cells[revision - 2].look, stays ? "filled" : "absent");
+  }
+  Story(2, 9, "revision")
+      .draw("parts", {oldestRecords("before", before, before), logical, physical},
+            {.legend = {{.text = "readable", .look = "filled"},
+                        {.text = "obsolete", .look = "waiting"},
+                        {.text = "removed", .look = "absent"}}});
+}
+
 /// Describes what a read of all keys finds.
 std::string read(const Store& store) {
   const auto t = *store.range({"t"});
@@ -209,6 +246,7 @@ TEST(Example, Slices) {
         hasMore ? "unfinished" : "finished");
   }
   EXPECT_FALSE(hasMore);
+  EXPECT_FALSE(store.isCompacting());
   EXPECT_EQ(store.size(), 1200);
 }
 
@@ -227,6 +265,9 @@ TEST(Example, SecondCompaction) {
     EXPECT_FALSE(store.compact(2501));
     say("W's put at 2501, and a compaction at 2501");
   }
+  EXPECT_EQ(store.range({"a1002"})->at(0).value, "new");
+  EXPECT_EQ(store.range({"a1002"}, 2500).error(), mvcc::Errc::Compacted);
+  EXPECT_FALSE(store.isCompacting());
   const bool isLeft = (*store.bucket().lowerBound({{4}})).first.revision.main == 4;
   say("the record of revision 4 is ", isLeft ? "still there" : "gone");
   EXPECT_FALSE(isLeft);
@@ -235,14 +276,13 @@ TEST(Example, SecondCompaction) {
 }
 
 TEST(Example, Order) {
-  Store store;
-  store.put("t", "old");
+  Store store = filledStore();
   store.deleteRange({"t"});
-  store.put("u", "new");
+  EXPECT_EQ(store.put("a1002", "new"), 2501);
   for (const bool isTombstone : {true, false}) {
     mvcc::Bucket saved = store.bucket();
-    saved.erase({{.revision = {isTombstone ? 3 : 2}, .isTombstone = isTombstone}});
-    const Store restarted(saved, 4);
+    saved.erase({{.revision = {isTombstone ? 2500 : 2}, .isTombstone = isTombstone}});
+    const Store restarted(saved, 2501);
     const auto t = *restarted.range({"t"});
     say(isTombstone ? "tombstone" : "put", " removed first; after a restart, t ",
         t.empty() ? "is deleted" : text("= ", t.front().value.view()));
