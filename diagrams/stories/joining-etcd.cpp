@@ -1,9 +1,11 @@
 // The example of the chapter joining-etcd: r4, r5 and r6 replace the etcds e1, e2 and e3,
 // and then the etcd e7 joins. No etcd runs here, so this file models the rules of etcd
 // that the runs need.
+// Links: backend/announce.cpp backend/among_etcds.cpp backend/auth.cpp
 #include <gtest/gtest.h>
 
 #include "apply/requests_test.hpp"
+#include "backend/etcd_buckets.hpp"
 #include "backend/schema.hpp"
 #include "etcdserver/peers/etcd_differences.hpp"
 #include "lease/leader_test.hpp"
@@ -55,27 +57,40 @@ TEST(Example, CountOnlyEtcds) {
   EXPECT_TRUE(migrate([](const Versions& known) { return known.nextClusterVersion(); }));
 }
 
-// At its start, etcd needs a received file if its database is behind its last snapshot.
-TEST(Example, Restart) {
+// Returns a database file whose last request is entry 100.
+backend::Database fileOfStore() {
   backend::Contents store;
-  ASSERT_TRUE(apply::applyEntry(store.state, apply::test::entryOf(100, putOf("k", "1"))));
+  EXPECT_TRUE(apply::applyEntry(store.state, apply::test::entryOf(100, putOf("k", "1"))));
+  return backend::databaseOf(store);
+}
+
+const raftpb::SnapshotMetadata kSnapshot{{.voters = {4, 5, 6}, .learners = {7}}, 101, 1};
+
+// At its start, etcd needs a received file if its database is behind its last snapshot.
+// Returns the file's consistent index.
+Index installAndRestart(const backend::Database& file) {
+  const auto installed = backend::contentsOf(file);
+  EXPECT_TRUE(installed);
+  const Index index = installed ? installed->state.consistentIndex : 0;
+  say("e7 saves the message (index ", kSnapshot.index, "), and renames the file (index ",
+      index, ")");
+  say(index < kSnapshot.index ? "e7 restarts, finds no file to rename, and panics"
+                              : "e7 restarts, and keeps its database");
+  return index;
+}
+
+TEST(Example, StoreIndex) {
+  EXPECT_EQ(installAndRestart(fileOfStore()), 100U);
+}
+
+TEST(Example, Restart) {
   server::Cluster cluster;
   cluster.restore(
       R"({"members":[{"id":4},{"id":5},{"id":6},{"id":7,"isLearner":true}]})");
-  const raftpb::SnapshotMetadata at{{.voters = {4, 5, 6}, .learners = {7}}, 101, 1};
-  backend::Database file = backend::databaseOf(store);
-  for (const auto& [bucket, rows] : server::bucketsOf(cluster, at)) {
-    for (const auto& [key, value] : rows) file.buckets[bucket][key] = value;
-  }
+  backend::Database file = fileOfStore();
+  backend::addBuckets(file, server::bucketsOf(cluster, kSnapshot));
   EXPECT_EQ(file.buckets["members"].size(), 4U);
-
-  const auto installed = backend::contentsOf(file);
-  ASSERT_TRUE(installed);
-  const Index index = installed->state.consistentIndex;
-  say("e7 installs the snapshot: index ", at.index, ", consistent index ", index);
-  say(index < at.index ? "e7 restarts, finds no file to rename, and panics"
-                       : "e7 restarts, and keeps its database");
-  EXPECT_EQ(index, at.index);
+  EXPECT_EQ(installAndRestart(file), kSnapshot.index);
 }
 
 // r4 grants a lease, and leads until the first checkpoint is due.
@@ -119,6 +134,7 @@ TEST(Example, OldCheckpoint) {
   r4.grant(1, 320, 0);
   r4.at(lease::kCheckpointInterval);
   ASSERT_EQ(r4.state.leases.at(1).remainingTtl, 20);
+  say("300 s  r4 writes a checkpoint of ", r4.state.leases.at(1).remainingTtl, " s");
   r4.lessor.setPolicy({.writesCheckpoints = false});
   r4.at(301'000);
   const std::int64_t remaining = r4.state.leases.at(1).remainingTtl;
@@ -233,6 +249,22 @@ TEST(Example, SilentRaftetcd) {
   EXPECT_TRUE(proposesBeside({.isRaftetcd = true}));
 }
 
+TEST(Example, NestedPut) {
+  const pb::TxnRequest inner{.success = {{putOf("k", "2")}}};
+  const auto valueAfter = [](const char* version, const char* name, pb::TxnRequest txn) {
+    apply::State r5 = snapshot();
+    r5.alarms.insert({7, pb::AlarmType::NoSpace});
+    r5.clusterVersion = text(version, ".0");
+    const bool isRejected = static_cast<bool>(apply::applyRequest(r5, txn).refusal);
+    say("cluster version ", version, ", ", name, ": r5 ",
+        isRejected ? "rejects" : "applies", " it, and k is ", valueIn(r5));
+    return valueIn(r5);
+  };
+  EXPECT_EQ(valueAfter("3.4", "direct put", inner), "1");
+  EXPECT_EQ(valueAfter("3.4", "nested put", {.success = {{inner}}}), "2");
+  EXPECT_EQ(valueAfter("3.5", "nested put", {.success = {{inner}}}), "1");
+}
+
 TEST(Example, UnknownField) {
   using namespace std::string_literals;
   apply::State r5 = snapshot();
@@ -250,6 +282,22 @@ TEST(Example, UnknownField) {
       server::checkClusterEntry(server::clusterEntryIn(server::versionEntry({3, 8}, 1)));
   say("cluster version 3.8:           r5 ", newer ? "stops" : "continues");
   EXPECT_EQ(newer, errorOf(server::Unsupported::NewerCluster));
+}
+
+TEST(Example, ThereAndBack) {
+  Members m;
+  const auto send = [&](const char* name, const pb::TxnRequest& txn) {
+    const bool proposes = etcdserver::disagreementAbout(kBesideEtcd, txn).empty();
+    say("r5 ", proposes ? "proposes " : "rejects ", name);
+    if (!proposes) return;
+    apply::applyRequest(m.r5, txn);
+    apply::applyRequest(m.r6, txn);
+    applyAsEtcd(m.e7, txn);
+  };
+  send("the put with the read", transaction());
+  send("the put alone", {.success = {{putOf("k", "2")}}});
+  m.sayValues();
+  for (const auto* member : {&m.r5, &m.r6, &m.e7}) EXPECT_EQ(valueIn(*member), "2");
 }
 
 }  // namespace
