@@ -51,7 +51,7 @@ class Example : public testing::Test {
   // Elects member 1, whose empty entry has the index 8.
   void SetUp() override {
     // Occupies the timer thread, so that no redial or link heartbeat disturbs a run.
-    csp::Timer(csp::Clock::now(), [] { csp::Channel<int>::make().recv(); });
+    csp::Timer(csp::Clock::now(), [resume = resumeTimers_] { resume.recv(); });
     for (const NodeId id : {1, 2, 3}) {
       cluster_.add({.id = id}, {1, 2, 3}, std::vector<raft::Term>(7, 2), {.term = 2});
       startTransport(id);
@@ -72,6 +72,19 @@ class Example : public testing::Test {
       transport(id).addPeer(peer, {});
       transport(id).find(peer)->pipeline_.stop();  // its threads post nothing
     }
+  }
+
+  // Runs the timers that are due within `duration`, and then occupies their thread again.
+  // Timers run in the order of their times, so the machine's load changes nothing.
+  void runTimersFor(csp::Duration duration) {
+    const auto done = csp::Channel<int>::make();
+    csp::Timer(csp::fromNow(duration), [done, resume = resumeTimers_] {
+      done.send(0);
+      resume.recv();
+    });
+    resumeTimers_.send(0);
+    done.recv();
+    settle();
   }
 
   rafthttp::Transport& transport(NodeId id) { return *transports_.at(id); }
@@ -199,6 +212,7 @@ class Example : public testing::Test {
   const Message proposal_{
       .type = MsgProp, .to = 1, .from = 2, .entries = {{.data = "x"}}};
   const Message vote_{.type = MsgVoteResp, .to = 1, .from = 2, .term = 4};
+  const csp::Channel<int> resumeTimers_ = csp::Channel<int>::make();
   Cluster<> cluster_;
   std::map<NodeId, Server*> servers_;
   std::map<NodeId, rafthttp::Transport*> transports_;
@@ -239,6 +253,7 @@ TEST_F(Example, Drop) {
     roundTrip(2);
   }
   say("member 3 misses entries 9 and 10; its state is ", stateOf3());
+  const bool isProbed = stateOf3() == "StateProbe";
   raft::MemoryStorage& disk = *cluster_.nodes.at(1).storage;
   ASSERT_TRUE(disk.createSnapshot(10, std::nullopt, "tea jam"));
   ASSERT_FALSE(disk.compact(10));
@@ -264,6 +279,7 @@ TEST_F(Example, Drop) {
   say("after 100 heartbeats, member 3's log ends at ", lastIndex(3), "; its state is ",
       stateOf3());
   EXPECT_EQ(lastIndex(3), 10U);
+  EXPECT_TRUE(isProbed) << "a dropped entry must make the leader probe member 3";
 }
 
 TEST_F(Example, Pieces) {
@@ -295,9 +311,32 @@ TEST_F(Example, HugeLength) {
   EXPECT_EQ(in.rest().size(), length.size());
 }
 
+TEST_F(Example, SkippedEntry) {
+  rafthttp::MsgAppV2Codec encoder(1, 2);
+  Connection connection;
+  const auto carry = [&](const Message& m) {
+    std::string bytes;
+    encoder.encode(m, bytes);
+    const Message decoded = connection.arrive(bytes).value_or(Message());
+    say("entry ", m.entries.at(0).index, " is sent with index ", m.index,
+        ", and decoded with index ", decoded.index);
+    EXPECT_EQ(decoded, m);
+  };
+  carry({.type = MsgApp,
+         .to = 2,
+         .from = 1,
+         .term = 3,
+         .logTerm = 2,
+         .index = 7,
+         .entries = {{.term = 3, .index = 8}}});
+  say("entry ", proposeFor2("tea").entries.at(0).index, " is dropped");
+  carry(proposeFor2("jam"));
+}
+
 TEST_F(Example, BrokenStream) {
+  std::vector<std::string> forms;
   const auto carry = [&](Index entry) {
-    const std::string form = carryStream();
+    const std::string form = forms.emplace_back(carryStream());
     say("entry ", entry, ", ", form, connection_->lost ? ", cut off" : ", complete",
         ": member 2's log ends at ", lastIndex(2));
   };
@@ -326,6 +365,19 @@ TEST_F(Example, BrokenStream) {
   post(2, 1);
   say("the leader commits entry ", commit(1));
   EXPECT_EQ(commit(1), 10U);
+  EXPECT_EQ(forms, (std::vector<std::string>{"full form", "short form", "full form"}));
+}
+
+// Lasts as long as the reader's timeout.
+TEST_F(Example, IdleStream) {
+  openStream();
+  say("the connection is healthy, and no client writes");
+  runTimersFor(rafthttp::kConnTimeout);
+  const auto m = connection_->arrive(connection_->sent);
+  const bool isAlive = m && rafthttp::isLinkHeartbeat(*m);
+  say("within the reader's timeout of ", rafthttp::kConnTimeout.count(), " s, ",
+      isAlive ? "a link heartbeat arrives" : "nothing arrives");
+  EXPECT_TRUE(isAlive) << "an idle connection must not look like a dead connection";
 }
 
 // The crash of the opening.
