@@ -174,7 +174,7 @@ TEST(Example, DamagedReceived) {
     report(text("snapshot 90 is damaged; the follower whose log ended at ",
                 entryId(last, 1), ":"),
            {outcome});
-    EXPECT_TRUE(outcome.starts_with("refuses to start"))
+    EXPECT_EQ(outcome, "refuses to start: snap: no available snapshot")
         << "a follower must not start without the snapshot that it has acknowledged";
   }
 }
