@@ -58,7 +58,7 @@ Json stateAt(int step, int minor) {
 }  // namespace
 
 int main() {
-  figures::record({{"step", figures::fromTo(0, kLastStep), 3}, {"minor", {4, 5, 6}, 5}},
+  figures::record({{"step", figures::fromTo(0, kLastStep), 3}, {"minor", {4, 5, 6}, 4}},
                   Json::object({}),
                   [](const figures::Position& at) { return stateAt(at[0], at[1]); });
 }
