@@ -381,26 +381,31 @@ def _other_members(
 ) -> set[Row]:
     """Returns the rows of the classes' bodies that belong to none of the members in `only`."""
     outer = [s for t in targets for s in t.symbols]
-    if not outer:
-        raise WeaveError("", None, ":only: needs a class", "name the class instead of its file")
+    if {s.kind for s in outer} - {"class", "struct", "enum"} or not outer:
+        raise WeaveError("", None, ":only: needs a class", "use :omit: for other code")
     kept = [s for name in split(only) for s in _nested(history, stage, outer, name)]
     return {
         row
         for row in rows
-        if not row.new or any(s.line < row.new < s.last_line for s in outer)
-        if not any(s.holds(row.new or 0) for s in kept) and not ACCESS.fullmatch(row.text)
+        if row.new and any(s.line < row.new < s.last_line for s in outer)
+        if not any(s.holds(row.new) for s in kept) and not ACCESS.fullmatch(row.text)
     }
 
 
 def _whole(rows: list[Row], choice: str) -> list[Row]:
     """Returns the rows of a choice, which must not govern any line outside it."""
     found = rows_between(rows, choice)
-    below = next((row.text for row in rows[rows.index(found[-1]) + 1 :]), "")
-    code = lexer.neutral("\n".join(row.text for row in found if row.kind != REMOVED)).strip()
+    start, end = rows.index(found[0]), rows.index(found[-1]) + 1
+    above, code, below = (
+        lexer.neutral("\n".join(r.text for r in part if r.kind in (KEPT, ADDED))).strip()
+        for part in (rows[:start], found, rows[end:])
+    )
     depths = [0, *accumulate((char in "{(") - (char in ")}") for char in code)]
-    if min(depths) < 0 or depths[-1] or code[-1:] not in ";}," or below.strip().startswith("else"):
+    # The last characters before the range and in it. A field of an initializer ends with a comma.
+    are_ends = re.fullmatch(r"[;{}:]?[;}]|[{,],", above[-1:] + code[-1:])
+    if code and (min(depths) < 0 or depths[-1] or not are_ends or re.match(r"else\b", below)):
         problem = f"“{choice.strip()}” omits only a part of a statement"
-        raise WeaveError("", None, problem, "extend the range to the statement's last line")
+        raise WeaveError("", None, problem, "extend the range to the whole statement")
     return found
 
 

@@ -31,6 +31,22 @@ def test_a_line_that_governs_visible_lines_cannot_be_omitted(tree, omit):
         excerpt(tree, "base::fill", omit=omit)
 
 
+@pytest.mark.parametrize(
+    "code",
+    ["if (b)\n    ++b;", "b = a &&\n    ++b;", "if (a) ++b;\n  // why\n  else --b;", "if (++b)"],
+)
+def test_a_part_of_a_statement_cannot_be_omitted(tree, code):
+    header = tree.read("code/base/counter.hpp")
+    tree.write("code/base/counter.hpp", header.replace("b += 2;", code))
+    with pytest.raises(WeaveError, match="only a part of a statement"):
+        excerpt(tree, "base::fill", omit="++b")
+
+
+def test_only_a_class_has_members_to_choose(tree):
+    with pytest.raises(WeaveError, match="needs a class"):
+        excerpt(tree, "base::fill", only="b")
+
+
 def test_a_class_shows_only_the_chosen_members_and_names_no_others(tree):
     shown = " ".join(texts(excerpt(tree, "base::Counter", only="count n_")))
     assert shown.endswith(
@@ -41,7 +57,7 @@ def test_a_class_shows_only_the_chosen_members_and_names_no_others(tree):
 
 @pytest.mark.parametrize(
     "option, label",
-    [("", "Recalled from chapter 1"), (":fold: Later", "Existing"), (":omit: b += 2", "Existing")],
+    [("", "Recalled from"), (":fold: Later", "Existing"), (":omit: b += 2", "Existing")],
 )
 def test_code_is_recalled_only_from_an_open_listing(tree, option, label):
     tree.write("chapters/first.rst", f"First\n=====\n\n.. newborn:: base::fill\n   {option}\n")

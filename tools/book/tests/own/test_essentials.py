@@ -84,7 +84,8 @@ def test_every_stub_links_to_a_section_or_fold_whose_text_names_the_function(stu
         text = (ROOT / f"{page}.rst").read_text("utf-8")
         parts = re.split(r"(?m)^(\S.*)\n[-^=]{3,}$", text)
         places = dict(zip(map(make_id, parts[1::2]), parts[2::2], strict=True))
-        places |= dict(re.findall(r":anchor: (finished-\S+)\n((?: .*\n|\n)*)", text))
+        folds = re.findall(r":anchor: (finished-\S+)\n((?: .*\n|\n)*)", text)
+        places |= {make_id(name): content for name, content in folds}
         section = places[anchor]
         bare = stub.name.rpartition("::")[2]
         assert re.search(rf"`[^`\n]*\b{bare}\b[^`\n]*`", section), stub.name

@@ -98,12 +98,13 @@ def test_versions_that_work_only_together_run_together(record):
     keys = {"version": True, "passes": ["of-three"]}
     symbols = [SimpleNamespace(file=FILE, first_line=a, last_line=b) for a, b in [(1, 3), (4, 7)]]
     lines = code.splitlines()
-    same = Attempt("same", None, symbols[0], lines[:3], None, "return n;", version=True)
+    body = 'puts("same");\nreturn n;'
+    same = Attempt("same", None, symbols[0], lines[:3], None, body, version=True)
     add = Attempt("add", None, symbols[1], lines[3:], None, "return n + half(n);", **keys)
     with pytest.raises(Refusal, match="with add fails"):
         record(code, same, add)
     recording = record(code, same, replace(add, together=["same"]))
-    assert recording["outputs"]["of-three.add"]["lines"] == ["result 6"]
+    assert recording["outputs"]["of-three.add"]["lines"][:2] == ["same", "result 6"]
 
 
 def test_a_story_links_the_sources_that_it_names():
