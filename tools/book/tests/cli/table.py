@@ -135,6 +135,7 @@ READER = (
 AUTHOR = (
     Row("./book stage channel tree && ls tree/code/csp", r"channel\.hpp"),
     Row("./book example 8 empty-message --attempt keep-matching", r"apply \[3/t2"),
+    Row("./book example leases new-leader --version renew-in-memory", "renewed until 16.0 s"),
     Row("./book example log --attempt none", "choose one of always-replace", status=1),
     Row("./book example log --tree tree", "book stage LOG writes", status=1),
     Row(
