@@ -28,9 +28,23 @@ CRASH_CALLS = Path(__file__).with_name("crash_calls.cpp")
 TEXT_HEADER = "code/base/text.hpp"  # story.hpp needs it, and the first stages lack it
 LIBRARY_SOURCE = re.compile(r"code/(\w+)/(?!.*(_(test|main|fuzz|bench)\.cpp|oracle/)).*\.cpp")
 # Parts of these modules need other libraries, so a header brings only the sources named after it.
-PARTIAL_MODULES = ("backend", "etcdserver", "grpc", "kv", "rafthttp", "raftnet", "server", "sim")
-# The server's Driver reaches their headers without calling them, and they would bring all of TLS.
-NETWORK_SOURCES = ("code/rafthttp/http.cpp", "code/server/membership/identity.cpp")
+PARTIAL_MODULES = (
+    "backend",
+    "etcdserver",
+    "grpc",
+    "kv",
+    "raftdaemon",
+    "rafthttp",
+    "raftnet",
+    "server",
+    "sim",
+)
+# Many classes reach their headers without calling them, and they would bring all of TLS.
+NETWORK_SOURCES = (
+    "code/raftdaemon/flags.cpp",
+    "code/rafthttp/http.cpp",
+    "code/server/membership/identity.cpp",
+)
 # A story's comment that names further sources, each by the beginning of its path below code/.
 LINKS = re.compile(r"^// Links: (.+)", re.MULTILINE)
 LIBRARIES = {
