@@ -1,10 +1,10 @@
 // The example of the chapter tokens: ann logs in, in entry 42. Each member has the real
-// state machine and table of simple tokens. The class Tokens needs OpenSSL, so the runs
-// connect the two themselves, and compare the rules that the chapter discusses.
+// state machine and the real Tokens, and the runs pass the entries to them.
+#include "etcdserver/tokens/tokens.hpp"
+
 #include <gtest/gtest.h>
 
 #include "apply/users_test.hpp"
-#include "etcdserver/tokens/simple_tokens.hpp"
 #include "story.hpp"
 
 namespace story {
@@ -12,11 +12,11 @@ namespace {
 
 namespace pb = etcdserverpb;
 using apply::test::manageAs;
-using namespace std::chrono_literals;
 
 const pb::InternalAuthenticateRequest kLogin{.name = "ann", .simpleToken = "kQzX"};
 const pb::AuthUserChangePasswordRequest kNewPassword{"ann", "", "bmV3"};
 
+// CompareAtUse is the rule of Tokens::userOf. DeleteAtChange bypasses that function.
 enum class Rule { DeleteAtChange, CompareAtUse };
 
 struct Member {
@@ -35,24 +35,27 @@ struct Member {
     EXPECT_FALSE(outcome.refusal);
     if (!outcome.authEvent) return;
     const auth::Event& event = *outcome.authEvent;
+    tokens.onEvent(event);
     if (event.kind == auth::Event::Kind::Authenticated) {
-      table.add(event.simpleToken, {event.username, hash()}, 0s);
+      EXPECT_EQ(tokens.issue(event), token);
     } else if (rule == Rule::DeleteAtChange) {
-      table.clear();  // ann has the only token
+      tokens.simple_.clear();  // ann has the only token
     }
   }
 
   std::string hash() const { return *state.auth->passwordHash("ann"); }
 
   bool accepts() {
-    const etcdserver::TokenOwner* owner = table.use("kQzX", 1s);
-    return owner && (rule == Rule::DeleteAtChange || owner->passwordHash == hash());
+    if (rule == Rule::DeleteAtChange) return tokens.isKnown(token);
+    const std::optional<auth::AuthInfo> user = tokens.userOf(token, *state.auth);
+    return user && user->username == "ann";
   }
   const char* result() { return accepts() ? "accepts the token" : "rejects the token"; }
 
   Rule rule;
   apply::State state;
-  etcdserver::SimpleTokenTable table{300s};
+  etcdserver::Tokens tokens{{}, std::nullopt};
+  std::string token = "kQzX.41";
 };
 
 TEST(Diagrams, ThreeMembers) {
@@ -72,6 +75,7 @@ TEST(Diagrams, ThreeMembers) {
 
 TEST(Example, SlowHash) {
   Member member(30);
+  member.token = "kQzX.31";
   const std::string checked = member.hash();
   say("member 1 starts to check the old password");
   member.apply(kNewPassword);
@@ -86,10 +90,11 @@ TEST(Example, SlowHash) {
 
 TEST(Example, Lagging) {
   Member member(41);
-  const Index index = etcdserver::parseSimpleToken("kQzX.41")->index;
+  const Index index = etcdserver::parseSimpleToken(member.token)->index;
   EXPECT_EQ(member.state.consistentIndex, index);
   say("member 3 has applied entry ", index, ", and ", member.result());
   EXPECT_FALSE(member.accepts());
+  EXPECT_TRUE(member.tokens.mayBeAhead(member.token, index));
   member.apply(kLogin);
   say("member 3 has applied entry ", member.state.consistentIndex, ", and ",
       member.result());
