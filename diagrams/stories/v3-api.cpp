@@ -15,9 +15,13 @@ namespace story {
 namespace {
 
 namespace pb = etcdserverpb;
+using base::Error;
+using base::Result;
 using etcdserver::Way;
 using raft::NodeId;
 using raftpb::Message;
+
+constexpr int kMaxTxnOps = 128;
 
 struct Process {
   fs::MemoryDisk disk;
@@ -141,9 +145,27 @@ class Example : public testing::Test {
     settle();
   }
 
-  // Returns the request ID.
+  Result<apply::Outcome> serveWrite(Process& member, const pb::Request& request) {
+    if (const Error error = etcdserver::check(request, kMaxTxnOps)) return error;
+    const pb::RequestHeader header{.id = ++lastId_};
+    const pb::InternalRaftRequest entry{.header = header, .request = request};
+    const csp::Channel<apply::Outcome> channel = member.store.applied.add(header.id);
+    if (const Error error = member.node->propose(pb::marshal(entry))) return error;
+    if (!waitFor(channel)) return base::Errc::DeadlineExceeded;
+    return *channel.recv();
+  }
+
+  // Runs the members, and times out if they have no work left and the channel is empty.
+  // Keeps the channel, so that a run can report an outcome that arrives later.
+  bool waitFor(const csp::Channel<apply::Outcome>& channel) {
+    outcomes_[lastId_] = channel;
+    settle();
+    if (whileWaiting_) std::exchange(whileWaiting_, nullptr)();
+    return channel.size() > 0;
+  }
+
+  // Proposes a request without waiting for its outcome. Returns the request ID.
   std::uint64_t propose(NodeId id, const pb::Request& request) {
-    EXPECT_EQ(etcdserver::wayOf(request), Way::ByTheLog);
     const pb::InternalRaftRequest entry{.header = pb::RequestHeader{.id = ++lastId_},
                                         .request = request};
     outcomes_[lastId_] = up_[id].store.applied.add(lastId_);
@@ -162,9 +184,10 @@ class Example : public testing::Test {
   }
 
   std::string write(const std::string& what, NodeId id, const pb::Request& request) {
-    const base::Error refusal = etcdserver::check(request, 128);
-    const std::string response = refusal ? etcdserver::statusOf(refusal).message
-                                         : responseTo(propose(id, request));
+    EXPECT_EQ(etcdserver::wayOf(request), Way::ByTheLog);
+    const Result<apply::Outcome> outcome = serveWrite(up_[id], request);
+    const std::string response =
+        outcome ? describe(*outcome) : etcdserver::statusOf(outcome.error()).message;
     say(what, " at member ", id, ": ", response);
     return response;
   }
@@ -282,23 +305,35 @@ class Example : public testing::Test {
   std::function<bool(const Message&)> isDelayed_ = [](const Message&) { return false; };
   std::map<std::string, std::string> results_;  // of each client's last get
   std::map<std::uint64_t, csp::Channel<apply::Outcome>> outcomes_;  // by request ID
+  std::function<void()> whileWaiting_;  // happens during the next write
   std::uint64_t lastId_ = 0;
   bool usesConfirmer_ = true;
 };
 
 TEST_F(Example, FirstPut) {
   for (auto& [id, own] : up_) own.isApplying = false;
-  const std::uint64_t request = propose(1, put("Ada"));
-  say("member 1 proposes Ada's put, and entry ", up_[1].driver->commit_, " is committed");
-  for (const NodeId id : {3, 2, 1}) {
-    up_[id].isApplying = true;
-    settle();
-    EXPECT_EQ(up_[id].owner(), "Ada (revision 2)");
-    EXPECT_EQ(hasOutcome(request), id == 1);
-    say("member ", id, " applies entry ", applied(id), ": the owner is ", up_[id].owner(),
-        "; her call ",
-        hasOutcome(request) ? "ends with " + responseTo(request) : "waits");
-  }
+  whileWaiting_ = [this] {
+    say("member 1 proposes Ada's put, and entry ", up_[1].driver->commit_,
+        " is committed");
+    for (const NodeId id : {3, 2, 1}) {
+      up_[id].isApplying = true;
+      settle();
+      EXPECT_EQ(up_[id].owner(), "Ada (revision 2)");
+      EXPECT_EQ(hasOutcome(lastId_), id == 1);
+      say("member ", id, " applies entry ", applied(id), ": the owner is ",
+          up_[id].owner(), "; her channel ",
+          hasOutcome(lastId_) ? "gets the outcome" : "is empty");
+    }
+  };
+  EXPECT_EQ(write("Ada's put", 1, put("Ada")), "OK");
+}
+
+TEST_F(Example, SlowToApply) {
+  up_[1].isApplying = false;
+  EXPECT_EQ(write("Ada's put", 1, put("Ada")), "etcdserver: request timed out");
+  EXPECT_EQ(applied(1), 9U);
+  EXPECT_EQ(up_[2].owner(), "Ada (revision 2)");
+  say("member 2 has applied entry ", applied(2), ": the owner is ", up_[2].owner());
 }
 
 TEST_F(Example, DeleteAndPut) {
