@@ -249,20 +249,36 @@ TEST(Example, SilentRaftetcd) {
   EXPECT_TRUE(proposesBeside({.isRaftetcd = true}));
 }
 
+const pb::TxnRequest kDirectPut{.success = {{putOf("k", "2")}}};
+const pb::TxnRequest kNestedPut{.success = {{kDirectPut}}};
+
+// r5 and an etcd apply a transaction under NOSPACE. Returns their two values of k.
+std::string applyWhenFull(const pb::TxnRequest& txn, const char* clusterVersion,
+                          const server::Release& release, const std::string& label) {
+  Members m;
+  m.r5.alarms.insert({7, pb::AlarmType::NoSpace});
+  m.r5.clusterVersion = clusterVersion;
+  apply::applyRequest(m.r5, txn);
+  // An etcd without the fix finds only the puts of the outer transaction.
+  const bool isDirect = std::holds_alternative<pb::PutRequest>(txn.success.at(0).request);
+  if (!isDirect && !hasFix(release, EtcdFix::NestedPutNeedsSpace)) applyAsEtcd(m.e7, txn);
+  say(label, ": k is ", valueIn(m.r5), " on r5, ", valueIn(m.e7), " on etcd ",
+      toString(release));
+  return valueIn(m.r5) + valueIn(m.e7);
+}
+
+// A store that keeps no cluster version follows the rule of the earlier stages.
+TEST(Example, OverlookedPut) {
+  EXPECT_EQ(applyWhenFull(kNestedPut, "", {k34, 23}, "nested put"), "12");
+}
+
 TEST(Example, NestedPut) {
-  const pb::TxnRequest inner{.success = {{putOf("k", "2")}}};
-  const auto valueAfter = [](const char* version, const char* name, pb::TxnRequest txn) {
-    apply::State r5 = snapshot();
-    r5.alarms.insert({7, pb::AlarmType::NoSpace});
-    r5.clusterVersion = text(version, ".0");
-    const bool isRejected = static_cast<bool>(apply::applyRequest(r5, txn).refusal);
-    say("cluster version ", version, ", ", name, ": r5 ",
-        isRejected ? "rejects" : "applies", " it, and k is ", valueIn(r5));
-    return valueIn(r5);
-  };
-  EXPECT_EQ(valueAfter("3.4", "direct put", inner), "1");
-  EXPECT_EQ(valueAfter("3.4", "nested put", {.success = {{inner}}}), "2");
-  EXPECT_EQ(valueAfter("3.5", "nested put", {.success = {{inner}}}), "1");
+  EXPECT_EQ(applyWhenFull(kNestedPut, "3.4.0", {k34, 23}, "cluster 3.4, nested put"),
+            "22");
+  EXPECT_EQ(applyWhenFull(kDirectPut, "3.4.0", {k34, 23}, "cluster 3.4, direct put"),
+            "11");
+  EXPECT_EQ(applyWhenFull(kNestedPut, "3.5.0", {{3, 5}, 32}, "cluster 3.5, nested put"),
+            "12");
 }
 
 TEST(Example, UnknownField) {
