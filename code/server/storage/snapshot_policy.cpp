@@ -39,9 +39,9 @@ bool SnapshotPolicy::isDue(const StateSize& size) const {
          logBytes_ > std::max(limits_.snapshotBytes, size.bytes / 2) || hasShrunk(size);
 }
 
-// With a state of constant size, a snapshot and the log after it need the state's size
-// plus the byte limit. This threshold is at least twice as far away, so they never
-// qualify.
+// With a state of constant size, a snapshot and the log after it exceed the state's size
+// by about the byte limit. The excess required here is at least twice that limit, so such
+// a state never counts as shrunk.
 bool SnapshotPolicy::hasShrunk(const StateSize& size) const {
   const std::uint64_t held = std::max(olderBytes_, size.snapshotBytes + logBytes_);
   if (held <= size.bytes) return false;
