@@ -30,6 +30,5 @@ def test_the_workers_stop_with_the_command(monkeypatch, tmp_path):
 
 def test_precompiled_headers_stay_in_their_clone():
     """A precompiled header refers to its clone's files, and that clone may be deleted."""
-    clone = str(ROOT)
-    assert str(objects.Order("precompile", "std.hpp").out).startswith(clone)
-    assert not str(objects.Order("compile", "a.cpp").out).startswith(clone)
+    assert objects.Order("precompile", "std.hpp").out.is_relative_to(ROOT)
+    assert not objects.Order("compile", "a.cpp").out.is_relative_to(ROOT)
