@@ -86,7 +86,11 @@ const SENTENCES = [
   ["cache_progress", { step: 2 }, /revision 43, and the cache at 41\. The list waits/],
   ["cache_progress", { step: 3 }, /cache at 43.*returns 1 Pod\./],
   ["cache_progress", { step: 3, pod: 1 }, /returns 2 Pods\./],
-  ["cluster_version", { step: 3, minor: 5 }, /is 3.6, and etcd 3.5 is locked out.*is 3.5, and etcd 3.5 can/],
+  [
+    "cluster_version",
+    { step: 3, minor: 5 },
+    /is 3.6, and etcd 3.5 is locked out.*is 3.5, and etcd 3.5 can/,
+  ],
   ["cluster_version", { step: 4, minor: 4 }, /only etcds count, the cluster version is 3.5/],
   ["wal_sectors", { sectors: 0b1001 }, /sectors 1 and 2 are lost.*unexpected EOF.*entry 1\./],
   ["wal_sectors", { sectors: 0b1110 }, /without an error and ends with entry 1\./],
