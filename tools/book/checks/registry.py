@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from dataclasses import replace
 
-from book.checks import costs, deep, default, display
+from book.checks import costs, default, display, registrations
 from book.checks.outcome import Check, Context, Depth, Outcome
 from book.common import terminal
 from book.common.paths import in_repository
@@ -25,7 +25,7 @@ def checks() -> list[Check]:
     exercises = tuple(c.name for c in for_readers if c.name.startswith("exercises-"))
     return [
         replace(check, cost=expected.get(check.name, costs.default(check.name)))
-        for check in (*for_readers, *deep.checks(book.names, exercises), budget)
+        for check in (*for_readers, *registrations.checks(book.names, exercises), budget)
     ]
 
 

@@ -1,0 +1,193 @@
+"""Registers the checks of the pages and of the programs that run in them."""
+
+from __future__ import annotations
+
+from book.checks import (
+    chinese,
+    compiler,
+    complete_site,
+    executed,
+    insertion,
+    listings,
+    live_reading,
+    pages,
+    paper,
+    player,
+    pypi,
+    python_tests,
+    readme,
+    verdicts,
+    wasm,
+)
+from book.checks.default import LAST_BUILD
+from book.checks.outcome import Check, Depth
+from book.checks.places import BOOK, PLAYER, TREE, WEAVE
+from book.checks.registrations.common import long_check
+
+PAGES_COMPILER = (
+    *("exercises", "tools/book/listings", "tools/book/wasm", "tools/raftcheck/core"),
+    *("diagrams/stories", "tools/book/scenes"),
+    *(*PLAYER, "package-lock.json"),
+)
+
+
+def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
+    return [
+        long_check(
+            "wasm",
+            "the Raft core gives the same output in WebAssembly as natively",
+            wasm.check,
+            TREE + WEAVE + ("tools/book/wasm", "tools/book/lab/conformance"),
+            needs=(LAST_BUILD,),
+        ),
+        long_check(
+            "player",
+            "the in-page player produces the expected runs, diagrams and files under Node",
+            player.check,
+            TREE + WEAVE + ("tools/book/wasm", *PLAYER),
+            needs=("wasm",),
+            has_tests=True,
+        ),
+        long_check(
+            "verdicts",
+            "an exercise gets the same result in the browser as in the terminal",
+            verdicts.check,
+            TREE + WEAVE + ("exercises", "tools/book/exercises", *PLAYER),
+            needs=("wasm",),
+        ),
+        long_check(
+            "compiler",
+            "the in-page compiler and the exercise packs are reproducible and within size limits",
+            compiler.check,
+            TREE + WEAVE + PAGES_COMPILER,
+            after=("book",),  # which copies the files that it writes
+            depth=Depth.DEEP,
+        ),
+        long_check(
+            "compiled",
+            "C++ exercises compiled in the browser get the same result as in the terminal",
+            verdicts.compiled,
+            TREE + WEAVE + PAGES_COMPILER,
+            needs=("compiler",),
+            after=exercises,  # whose stored results it compares with
+        ),
+        long_check(
+            "executed",
+            "the record of which listings the chapters' tests execute is up to date",
+            executed.check,
+            (*TREE, *WEAVE, "chapters", "tools/book/listings", "tools/book/wasm"),
+            depth=Depth.DEEP,
+        ),
+        long_check(
+            "listings",
+            "the tests that a chapter runs in the page pass, and catch its deliberate bugs",
+            listings.check,
+            (*TREE, *WEAVE, "chapters", *PAGES_COMPILER),
+            depth=Depth.DEEP,
+            needs=("compiler",),
+        ),
+    ]
+
+
+def of_pages() -> list[Check]:
+    return [
+        long_check(
+            "pypi",
+            "current Sphinx, Breathe and Furo can be installed from PyPI",
+            pypi.check,
+            ("tools/book", "requirements.txt"),
+        ),
+        long_check(
+            "insertion",
+            "all pages build without a warning with PyPI's Sphinx",
+            insertion.check,
+            BOOK,
+            needs=("pypi",),
+        ),
+        long_check(
+            "pages",
+            "every page in Chromium: light, dark, narrow, by keyboard, without scripts",
+            pages.pages,
+            BOOK,
+            needs=("compiler",),
+            after=("links", "glance"),  # which read the pages that it rebuilds
+            has_tests=True,
+        ),
+        long_check(
+            "reading",
+            "./book read serves the text first, previews an edit and compiles on request",
+            live_reading.check,
+            BOOK + ("book",),
+        ),
+        long_check(
+            "readme",
+            "the README's first commands succeed, in their order, in a new minimal Debian 12",
+            readme.check,
+            (*BOOK, "book", "README.md", "CMakePresets.json", "package.json"),
+            tools="readme",
+        ),
+        long_check(
+            "catalogues",
+            "translations preserve the code, links and numbers of the English text",
+            chinese.catalogues,
+            ("locale", "tools/book/translation", *WEAVE),
+            depth=Depth.DEEP,
+            tools="catalogues",
+        ),
+        long_check(
+            "complete-site",
+            "./book read --no-serve builds both languages and everything that the pages load",
+            complete_site.check,
+            (*BOOK, "locale", "book"),
+            depth=Depth.DEEP,
+            needs=("book", "compiler"),
+        ),
+        long_check(
+            "webkit",
+            "the site works in Safari's engine, and its styles do not freeze a chapter",
+            pages.webkit,
+            (*BOOK, "locale"),
+            depth=Depth.DEEP,
+            needs=("complete-site",),
+            tools="webkit",
+            has_tests=True,
+        ),
+        long_check(
+            "commands",
+            "every command and mode of ./book runs as a process, or its programs compile",
+            python_tests.commands,
+            (*BOOK, "locale", "book"),
+            depth=Depth.DEEP,
+            needs=(LAST_BUILD,),
+            after=("complete-site", "webkit", "traces"),  # which use the commands' folders
+            tools="commands",
+            has_tests=True,
+        ),
+        long_check(
+            "chinese",
+            "the Chinese pages build, and their links, search and scenes work in Chromium",
+            chinese.check,
+            (*BOOK, "locale"),
+            needs=("pages",),
+            after=("pypi",),
+        ),
+        long_check(
+            "firefox",
+            "a scene and an exercise work in Firefox, and its styles do not freeze a chapter",
+            pages.firefox,
+            BOOK,
+            needs=("pages",),  # which adds the compiler to the pages
+            tools="firefox",
+            has_tests=True,
+        ),
+        long_check(
+            "paper",
+            "a chapter's PDF and EPUB have correct page numbers, all hints and code, and no empty "
+            "page",
+            paper.check,
+            BOOK,
+            needs=("book",),
+            after=("pages",),  # which rebuilds the pages that it reads
+            tools="deep",
+        ),
+    ]
