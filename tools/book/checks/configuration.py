@@ -8,14 +8,22 @@ import signal
 from functools import partial
 from pathlib import Path
 
-from book.checks import code, flag_values, remedies
+from book.checks import code, remedies
 from book.checks.outcome import Context, Outcome, combined
-from book.checks.remedy_sandbox import TIMEOUT, Sandbox, put, require, require_keys, wait_until
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.cluster import etcds, members
 from book.lab.cluster.gateway import encode
 from book.lab.conformance import peers
+from book.lab.remedies import flag_values
+from book.lab.remedies.remedy_sandbox import (
+    TIMEOUT,
+    Sandbox,
+    put,
+    require,
+    require_keys,
+    wait_until,
+)
 from weave.pages import flags
 
 

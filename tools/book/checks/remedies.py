@@ -8,11 +8,12 @@ from contextlib import closing
 from functools import partial
 from pathlib import Path
 
-from book.checks import code, manual_remedies, message_remedies
+from book.checks import code
 from book.checks.outcome import Context, Outcome
-from book.checks.remedy_sandbox import Sandbox
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds
+from book.lab.remedies import manual_remedies, message_remedies
+from book.lab.remedies.remedy_sandbox import Sandbox
 
 PAGES = manual_remedies.PAGES
 Scenario = Callable[[Sandbox], None]

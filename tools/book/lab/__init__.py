@@ -12,6 +12,7 @@ LAYERS = {
     "mutation": "generated mutants of the C++ code, and the share of them that the tests detect",
     "cluster": "real members on this machine: fault injection, upgrades and a status page",
     "api": "raftetcd compared with real etcd servers: requests, commands, files and test suites",
+    "remedies": "the advice of error messages and pages, followed on real servers",
     "kubernetes": "a real Kubernetes control plane on raftetcd: run, recorded and tested",
     "differential": "generated requests in a cluster of etcd and raftetcd, and their shrinking",
 }

@@ -7,18 +7,19 @@ from book.checks import (
     cluster,
     code,
     configuration,
-    flag_values,
     remedies,
 )
 from book.checks.default import LAST_BUILD
 from book.checks.outcome import Check, Depth
 from book.checks.places import TREE, WEAVE
 from book.checks.registrations.common import OPTIMISED, long_check
+from book.lab.remedies import flag_values
 
 IN_BROWSERS = (
     *("glance", "pages", "firefox", "webkit", "chinese", "paper", "reading", "readme"),
     *("compiled", "listings", "player", "verdicts"),
 )
+REMEDIES = TREE + WEAVE + tuple(f"tools/book/lab/{name}" for name in ("api", "cluster", "remedies"))
 
 
 def of_members() -> list[Check]:
@@ -111,7 +112,7 @@ def of_the_api() -> list[Check]:
             "configuration",
             "raftetcd reads configuration files, logs JSON, and treats flags as the manual says",
             configuration.check,
-            TREE + WEAVE + ("tools/book/lab/api", "tools/book/lab/cluster", flag_values.PAGE),
+            (*REMEDIES, flag_values.PAGE),
             needs=(OPTIMISED,),
             after=("cluster",),
         ),
@@ -119,7 +120,7 @@ def of_the_api() -> list[Check]:
             "remedies",
             "the recovery commands in error messages and in the manual bring the keys back",
             remedies.check,
-            TREE + WEAVE + ("tools/book/lab/api", "tools/book/lab/cluster", *remedies.PAGES),
+            (*REMEDIES, *remedies.PAGES),
             needs=(OPTIMISED,),
             after=("cluster",),
         ),

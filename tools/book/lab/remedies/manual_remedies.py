@@ -11,7 +11,14 @@ import signal
 from collections.abc import Callable
 from pathlib import Path
 
-from book.checks.remedy_sandbox import (
+from book.common import process
+from book.common.paths import ROOT
+from book.lab.api import running
+from book.lab.cluster import members
+from book.lab.cluster.gateway import encode
+from book.lab.cluster.members import Member
+from book.lab.cluster.replacing import JOINS
+from book.lab.remedies.remedy_sandbox import (
     KEYS,
     NAMES,
     TIMEOUT,
@@ -21,13 +28,6 @@ from book.checks.remedy_sandbox import (
     require_keys,
     wait_until,
 )
-from book.common import process
-from book.common.paths import ROOT
-from book.lab.api import running
-from book.lab.cluster import members
-from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
-from book.lab.cluster.replacing import JOINS
 
 BACKUP = "docs/reference/backup.rst"
 MAINTENANCE = "docs/reference/maintenance.rst"

@@ -9,7 +9,12 @@ import shutil
 import signal
 from pathlib import Path
 
-from book.checks.remedy_sandbox import (
+from book.common import process
+from book.lab.api import running
+from book.lab.cluster import members, replacing
+from book.lab.cluster.members import Member
+from book.lab.cluster.replacing import JOINS
+from book.lab.remedies.remedy_sandbox import (
     KEYS,
     NAMES,
     TIMEOUT,
@@ -21,11 +26,6 @@ from book.checks.remedy_sandbox import (
     suggested,
     wait_until,
 )
-from book.common import process
-from book.lab.api import running
-from book.lab.cluster import members, replacing
-from book.lab.cluster.members import Member
-from book.lab.cluster.replacing import JOINS
 
 STORES = ("raftkv", "raftetcd")
 PROGRAMS = (*STORES, "raftwitness")
