@@ -1,7 +1,7 @@
 // The example of the chapter three-processes: node 1 leads, client A writes blue at node
 // 3, and client B uses the same key at node 2. Each member has raftkv's routes, store and
 // server, with their threads. The story supplies the disks, the network and the clock.
-// Links: server/server server/membership/identity.cpp rafthttp/http.cpp
+// Links: server/server server/membership/identity.cpp rafthttp/http
 #include <gtest/gtest.h>
 
 #include <mutex>

@@ -2,7 +2,7 @@
 // and 10 to members 2 and 3. Each member has a real Transport. Its peers have no URLs, so
 // no socket is ever opened, and the story is the network: it empties the pipelines'
 // queues, and carries the bytes of a stream.
-// Links: rafthttp/http.cpp
+// Links: rafthttp/http
 #include "rafthttp/transport.hpp"
 
 #include "cluster.hpp"

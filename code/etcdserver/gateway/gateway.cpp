@@ -155,9 +155,9 @@ const JsonRoute* routeOf(std::string_view path) {
     path.remove_prefix(path.find('/', 1));
   }
 #endif
-  const auto* found =
+  const auto found =
       std::ranges::find(kRoutes, path.substr(path.find('/', 1)), &JsonRoute::path);
-  return found == kRoutes.end() ? nullptr : found;
+  return found == kRoutes.end() ? nullptr : &*found;
 }
 
 grpc::Status statusOfUnserved(const raftnet::HttpRequest& request) {

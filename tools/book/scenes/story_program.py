@@ -43,6 +43,7 @@ PARTIAL_MODULES = (
 NETWORK_SOURCES = (
     "code/raftdaemon/flags.cpp",
     "code/rafthttp/http.cpp",
+    "code/rafthttp/http_connections.cpp",
     "code/server/membership/identity.cpp",
 )
 # A story's comment that names further sources, each by the beginning of its path below code/.
