@@ -1,7 +1,13 @@
 // Tested by raftdaemon/deleted_data_test.cpp and `./book test --only remedies`.
 #include "raftdaemon/deleted_data.hpp"
 
+#include <fcntl.h>
+#include <sys/file.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
 #include <algorithm>
+#include <cerrno>
 #include <ranges>
 #include <string_view>
 #include <utility>
@@ -70,13 +76,89 @@ fs::Result<std::vector<std::string>> namesOnDisk(const fs::Directory& directory)
   return names;
 }
 
+int openDescriptor(const std::string& path) {
+  return ::open(path.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+std::string describeDeletion(const Flags& flags, const std::string& name) {
+  const std::string what =
+      base::text("the data in the directory ", flags.dataDir, " has been deleted: ", name,
+                 " is missing or was replaced");
+  if (programOf(flags) == Program::Witness) {
+    return what + " — save a snapshot from another member now, because a witness has " +
+           "no store; then replace this member";
+  }
+  const std::vector<std::string> urls = urlsIn(flags.advertiseClientUrl);
+  const std::string url = urls.empty() ? "URL" : urls.front();
+  // etcdctl rejects --endpoints if the operator's shell has set the variable.
+  const std::string save =
+      programOf(flags) == Program::Kv
+          ? base::text("curl -f -o rescue ", server::shellQuote(url + "/snapshot"))
+          : base::text("ETCDCTL_ENDPOINTS=", server::shellQuote(url),
+                       " etcdctl snapshot save rescue");
+  return base::text(what, " — do not stop this member, because its memory may be the ",
+                    "last copy; save a snapshot now with `", save, "`; then replace the ",
+                    "member, or stop it and restore that snapshot if no other member ",
+                    "has the data");
+}
+
+std::string describeTakeover(const Flags& flags) {
+  return base::text("--data-dir ", flags.dataDir, " now names another directory than ",
+                    "the one to which this member writes, so the next start would not ",
+                    "find its data — move or mount the member's directory back before ",
+                    "you stop the member");
+}
+
 }  // namespace
 
-WatchedDirectory::WatchedDirectory(std::unique_ptr<fs::Directory> inner)
-    : inner_(std::move(inner)) {
+WatchedDirectory::WatchedDirectory(std::unique_ptr<fs::Directory> inner,
+                                   const Flags& flags, raft::Logger log)
+    : inner_(std::move(inner)),
+      flags_(flags),
+      log_(std::move(log)),
+      descriptor_(openDescriptor(flags.dataDir)) {
+  ::flock(descriptor_, LOCK_SH | LOCK_NB);  // for isWatchedByMember()
   if (const auto names = inner_->names()) {
     for (const std::string& name : *names) remember(name);
   }
+}
+
+WatchedDirectory::~WatchedDirectory() {
+  if (descriptor_ >= 0) ::close(descriptor_);
+}
+
+void WatchedDirectory::check() {
+  if (const auto name = findDeletedFile()) {
+    log_(raft::Level::Failure, describeDeletion(flags_, *name));
+  } else if (isPathTakenOver()) {
+    log_(raft::Level::Failure, describeTakeover(flags_));
+  }
+}
+
+bool WatchedDirectory::isPathTakenOver() const {
+  struct stat own = {};
+  struct stat named = {};
+  return ::fstat(descriptor_, &own) == 0 && ::stat(flags_.dataDir.c_str(), &named) == 0 &&
+         (own.st_dev != named.st_dev || own.st_ino != named.st_ino);
+}
+
+// If only a temporary file is missing, the stored data is intact, and a member that
+// continued would acknowledge writes that no file has.
+bool WatchedDirectory::mayContinueAfter(fs::Error error) {
+  if (error != kNotFound) return false;
+  const auto name = findDeletedFile();
+  if (!name || !isSegmentName(*name)) return false;
+  if (inner_->open(*name).error() != kNotFound) return false;
+  logOnce("deletion", describeDeletion(flags_, *name));
+  return true;
+}
+
+void WatchedDirectory::logOnce(const std::string& subject, const std::string& line) {
+  {
+    const csp::MutexLock lock(lock_);
+    if (!logged_.insert(subject).second) return;
+  }
+  log_(raft::Level::Failure, line);
 }
 
 // The member may purge a file or start a segment during a search. The second search
@@ -110,22 +192,34 @@ fs::Result<std::vector<std::string>> WatchedDirectory::names() const {
   return std::vector<std::string>(all.begin(), all.end());
 }
 
+// A caller takes a missing state file for a snapshot that never had one, and a witness
+// would then send that snapshot without its database.
 fs::Result<fs::FilePtr> WatchedDirectory::open(const std::string& name) {
-  return inner_->open(name);
+  auto file = inner_->open(name);
+  if (file.error() != kNotFound || !name.ends_with(".snap.db")) return file;
+  const std::string snapshot = name.substr(0, name.rfind('.'));
+  const std::set<std::string> all = stored();
+  if (!all.contains(name) || !all.contains(snapshot)) return file;
+  logOnce(name, base::text("cannot send the snapshot ", snapshot, ", because its data ",
+                           "has been deleted — a member that needs this snapshot cannot ",
+                           "catch up until another member leads"));
+  return make_error_code(std::errc::io_error);
 }
 
 fs::Result<fs::FilePtr> WatchedDirectory::create(const std::string& name) {
   auto file = inner_->create(name);
-  if (file.error() == kNotFound) file = fs::FilePtr(std::make_unique<DiscardedFile>());
+  if (mayContinueAfter(file.error())) {
+    file = fs::FilePtr(std::make_unique<DiscardedFile>());
+  }
   if (file) remember(name);
   return file;
 }
 
-// The member never reads a temporary file again, so it can continue without the file.
+// The member never reads a temporary file again, but it needs any other file.
 fs::Error WatchedDirectory::rename(const std::string& from, const std::string& to) {
   forget(from);
   const fs::Error error = inner_->rename(from, to);
-  if (error && !(error == kNotFound && from.ends_with(".tmp"))) return error;
+  if (error && !(from.ends_with(".tmp") && mayContinueAfter(error))) return error;
   remember(to);
   return {};
 }
@@ -138,7 +232,7 @@ fs::Error WatchedDirectory::remove(const std::string& name) {
 
 fs::Error WatchedDirectory::sync() {
   const fs::Error error = inner_->sync();
-  return error == kNotFound ? fs::Error() : error;
+  return mayContinueAfter(error) ? fs::Error() : error;
 }
 
 void WatchedDirectory::remember(const std::string& name) {
@@ -158,25 +252,13 @@ std::set<std::string> WatchedDirectory::stored() const {
   return stored_;
 }
 
-std::string describeDeletion(const Flags& flags, const std::string& name) {
-  const std::string what =
-      base::text("the data in the directory ", flags.dataDir, " has been deleted: ", name,
-                 " is missing or was replaced");
-  if (programOf(flags) == Program::Witness) {
-    return what + " — save a snapshot from another member now, because a witness has " +
-           "no store; then replace this member";
-  }
-  const std::vector<std::string> urls = urlsIn(flags.advertiseClientUrl);
-  const std::string url = urls.empty() ? "URL" : urls.front();
-  // etcdctl rejects --endpoints if the operator's shell has set the variable.
-  const std::string save =
-      programOf(flags) == Program::Kv
-          ? base::text("curl -f -o rescue ", server::shellQuote(url + "/snapshot"))
-          : base::text("ETCDCTL_ENDPOINTS=", server::shellQuote(url),
-                       " etcdctl snapshot save rescue");
-  return base::text(what, " — do not stop this member, because its memory may be the ",
-                    "last copy; save a snapshot now with `", save, "`; then replace the ",
-                    "member, or restore that snapshot if no other member has the data");
+bool isWatchedByMember(const std::string& path) {
+  const int descriptor = openDescriptor(path);
+  if (descriptor < 0) return false;
+  const bool isLocked =
+      ::flock(descriptor, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
+  ::close(descriptor);
+  return isLocked;
 }
 
 }  // namespace raftdaemon

@@ -16,17 +16,27 @@
 
 #include "csp/thread_safety.hpp"
 #include "fs/directory.hpp"
+#include "raft/logger.hpp"
 #include "raftdaemon/flags.hpp"
 
 namespace raftdaemon {
 
 /// A data directory that remembers which files the member has stored in it. If another
-/// program deletes those files or the whole directory, the member can still start
-/// segments, save snapshots and purge old files. A file that is created in a deleted
-/// directory discards its contents. Any thread may call any function.
+/// program deletes the member's log or the whole directory, this class logs the deletion,
+/// and the member can still start segments, save snapshots and purge old files. A file
+/// that is created in a deleted directory discards its contents. While the log exists, a
+/// failure to store a file is returned. Any thread may call any function.
 class WatchedDirectory final : public fs::Directory {
  public:
-  explicit WatchedDirectory(std::unique_ptr<fs::Directory> inner);
+  /// `inner` is the directory that `flags.dataDir` names. `flags` must outlive this
+  /// object.
+  WatchedDirectory(std::unique_ptr<fs::Directory> inner, const Flags& flags,
+                   raft::Logger log);
+  ~WatchedDirectory() override;
+
+  /// Logs an error if the next start would not find the member's data. The member's log
+  /// must be open.
+  void check();
 
   /// Returns the name of a file that the next start needs, and that another program has
   /// deleted or replaced. The member's log must be open. This function holds no lock
@@ -35,6 +45,7 @@ class WatchedDirectory final : public fs::Directory {
 
   /// Also lists the segments that another program has deleted.
   fs::Result<std::vector<std::string>> names() const override;
+  /// Returns std::errc::io_error for the deleted state file of a saved snapshot.
   fs::Result<fs::FilePtr> open(const std::string& name) override;
   fs::Result<fs::FilePtr> create(const std::string& name) override;
   fs::Error rename(const std::string& from, const std::string& to) override;
@@ -43,17 +54,24 @@ class WatchedDirectory final : public fs::Directory {
 
  private:
   std::vector<std::string> findMissingFiles();
+  bool isPathTakenOver() const;
+  bool mayContinueAfter(fs::Error error);
+  void logOnce(const std::string& subject, const std::string& line);
   void remember(const std::string& name);
   bool forget(const std::string& name);
   std::set<std::string> stored() const;
 
   const std::unique_ptr<fs::Directory> inner_;
+  const Flags& flags_;
+  const raft::Logger log_;
+  const int descriptor_;  // of the directory; negative if it cannot be opened
   mutable csp::AnnotatedMutex lock_;
+  std::set<std::string> logged_ RAFT_GUARDED_BY(lock_);  // the subjects of logOnce()
   // A name is added after its file appears, and is erased before the member removes it.
   std::set<std::string> stored_ RAFT_GUARDED_BY(lock_);
 };
 
-/// Returns the log line, with its remedy, for the deleted file `name`.
-std::string describeDeletion(const Flags& flags, const std::string& name);
+/// Returns whether a running member watches the directory, even if its files are deleted.
+bool isWatchedByMember(const std::string& path);
 
 }  // namespace raftdaemon

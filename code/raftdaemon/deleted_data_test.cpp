@@ -18,13 +18,14 @@
 namespace raftdaemon::test {
 namespace {
 
-// Forwards to a directory, and runs an action once, before the next listing.
-class InterruptedListing final : public fs::Directory {
+// Forwards to a directory, and runs each action once, before the next call of its kind.
+class InterruptedDirectory final : public fs::Directory {
  public:
-  explicit InterruptedListing(Action& action) : action_(action) {}
+  InterruptedDirectory(Action& beforeListing, Action& beforeRename)
+      : beforeListing_(beforeListing), beforeRename_(beforeRename) {}
 
   fs::Result<std::vector<std::string>> names() const override {
-    if (const Action action = std::exchange(action_, nullptr)) action();
+    if (const Action action = std::exchange(beforeListing_, nullptr)) action();
     return inner_->names();
   }
   fs::Result<fs::FilePtr> open(const std::string& name) override {
@@ -34,6 +35,7 @@ class InterruptedListing final : public fs::Directory {
     return inner_->create(name);
   }
   fs::Error rename(const std::string& from, const std::string& to) override {
+    if (const Action action = std::exchange(beforeRename_, nullptr)) action();
     return inner_->rename(from, to);
   }
   fs::Error remove(const std::string& name) override { return inner_->remove(name); }
@@ -41,7 +43,8 @@ class InterruptedListing final : public fs::Directory {
 
  private:
   const std::unique_ptr<fs::Directory> inner_ = *server::makeDirectory("d");
-  Action& action_;
+  Action& beforeListing_;
+  Action& beforeRename_;
 };
 
 class DeletedData : public testing::Test {
@@ -89,10 +92,30 @@ class DeletedData : public testing::Test {
     EXPECT_NE(deletedPath(), "nothing");
   }
 
+  // Starts a new segment, and runs `action` just before its temporary file is renamed.
+  fs::Error cutSegment(Action action) {
+    beforeRename_ = std::move(action);
+    fs::Error error;
+    while (beforeRename_ && !error) {
+      ++index_;
+      const raftpb::Entries entries = {
+          {.term = 1, .index = index_, .data = std::string(kSegmentBytes, 'x')}};
+      error = storage_.save({.term = 1, .commit = index_}, entries, {});
+    }
+    return error;
+  }
+
+  bool hasLogged(const char* words) const { return log_.find(words) != log_.npos; }
+
   static constexpr std::size_t kSegmentBytes = 4096;
   const WorkingFolder folder_;
   Action beforeListing_;
-  WatchedDirectory directory_{std::make_unique<InterruptedListing>(beforeListing_)};
+  Action beforeRename_;
+  const Flags flags_{.dataDir = "d"};
+  std::string log_;
+  WatchedDirectory directory_{
+      std::make_unique<InterruptedDirectory>(beforeListing_, beforeRename_), flags_,
+      [this](raft::Level, const std::string& line) { log_ += line + "\n"; }};
   snap::DiskStorage storage_ = *snap::DiskStorage::create(directory_, "", kSegmentBytes);
   raft::Index index_ = 0;
 };
@@ -132,12 +155,53 @@ TEST_F(DeletedData, EachNeededFileIsReportedUntilItIsPutBack) {
   }
 }
 
-TEST_F(DeletedData, ARenamedDirectoryIsNotReported) {
+TEST_F(DeletedData, ARenamedDirectoryIsReportedOnlyWhileAnotherHasItsName) {
   std::filesystem::rename("d", "renamed");
-  EXPECT_EQ(deletedPath(), "nothing");
+  directory_.check();
+  EXPECT_EQ(log_, "");
+
   std::filesystem::create_directory("d");
   advance();
-  EXPECT_EQ(deletedPath(), "nothing");
+  directory_.check();
+  EXPECT_TRUE(hasLogged("--data-dir d now names another directory")) << log_;
+  EXPECT_FALSE(hasLogged("deleted")) << log_;
+
+  log_.clear();
+  std::filesystem::rename("renamed", "d");
+  directory_.check();
+  EXPECT_EQ(log_, "");
+}
+
+TEST_F(DeletedData, AFailedRenameOfASegmentIsAnErrorWhileTheLogExists) {
+  std::filesystem::remove("d/identity");  // the member's writes are still on the disk
+  EXPECT_EQ(cutSegment([] { std::filesystem::remove("d/0.tmp"); }),
+            std::errc::no_such_file_or_directory);
+}
+
+TEST_F(DeletedData, AFailedRenameOfAnyOtherFileIsAnErrorWhileTheLogExists) {
+  beforeRename_ = [] { std::filesystem::remove("d/marker.tmp"); };
+  EXPECT_EQ(fs::replaceFile(directory_, "marker", "1"),
+            std::errc::no_such_file_or_directory);
+}
+
+TEST_F(DeletedData, AFailedRenameIsIgnoredOnlyAfterTheDeletionIsLogged) {
+  EXPECT_FALSE(cutSegment([] { std::filesystem::remove_all("d"); }));
+  EXPECT_TRUE(hasLogged("the data in the directory d has been deleted")) << log_;
+}
+
+TEST_F(DeletedData, ADeletedStateFileIsNotTakenForASnapshotWithoutState) {
+  std::filesystem::remove_all("d");
+  advance();
+  EXPECT_FALSE(hasLogged("cannot send")) << log_;
+  EXPECT_TRUE(storage_.openState({.index = index_, .term = 1}).error());
+  EXPECT_TRUE(hasLogged("cannot send the snapshot")) << log_;
+}
+
+TEST_F(DeletedData, AnEmptiedDirectoryIsStillKnownToBeInUse) {
+  for (const std::string& path : pathsOf("")) std::filesystem::remove(path);
+  EXPECT_TRUE(isWatchedByMember("d"));
+  std::filesystem::create_directory("other");
+  EXPECT_FALSE(isWatchedByMember("other"));
 }
 
 TEST_F(DeletedData, FilesThatNoStartNeedsAreNotReported) {

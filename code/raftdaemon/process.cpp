@@ -261,13 +261,11 @@ base::Result<fs::FilePtr> lockDirectory(const Flags& flags, fs::Directory& direc
 
 // Repeats its error, because an operator may read only the end of the log. The health
 // check stays unchanged, because a supervisor would restart an unhealthy member.
-void reportDeletedData(const Flags& flags, WatchedDirectory& directory,
-                       const LogLines& log, const csp::RecvChannel<csp::Unit>& stop) {
+void reportDeletedData(WatchedDirectory& directory,
+                       const csp::RecvChannel<csp::Unit>& stop) {
   while (csp::select(csp::recv(csp::after(kDeletionCheckInterval), [] { return true; }),
                      csp::recv(stop, [] { return false; }))) {
-    if (const auto name = directory.findDeletedFile()) {
-      log(raft::Level::Failure, describeDeletion(flags, *name));
-    }
+    directory.check();
   }
 }
 
@@ -318,8 +316,9 @@ server::Server& Process::start(server::Application& application) {
   startupListener_.emplace(flags);
   checkClientPorts(flags);
 
-  directory_ =
-      std::make_unique<WatchedDirectory>(withSnapshotLog(std::move(directory_), log_));
+  directory_ = std::make_unique<WatchedDirectory>(
+      withSnapshotLog(std::move(directory_), log_), flags,
+      [log = log_](auto level, auto& line) { (*log)(level, line); });
   server_ =
       startServer(flags, *directory_, application, signal_, log_, *startupListener_);
   log_->knows([&server = *server_, first = log_->members()] {
@@ -354,7 +353,7 @@ void Process::run(raftnet::HttpServer::Handle api) {
   csp::Thread notifier([&] { notifySystemdWhenReady(*server_, maxWait, logger); });
   auto& watched = dynamic_cast<WatchedDirectory&>(*directory_);  // see start()
   const auto stopWatching = csp::Channel<csp::Unit>::make(1, "stop watching");
-  csp::Thread watcher([&] { reportDeletedData(flags, watched, *log_, stopWatching); });
+  csp::Thread watcher([&] { reportDeletedData(watched, stopWatching); });
 
   const auto failToAccept = [this](Error why) -> Error {
     fail(text(flags.name, " cannot accept connections: ", why.message()),

@@ -12,6 +12,7 @@
 #if STAGE >= API
 #include "raftdaemon/data_dir.hpp"
 #endif
+#include "raftdaemon/deleted_data.hpp"
 #include "raftdaemon/fatal.hpp"
 #include "server/recovery/backup.hpp"
 #include "server/recovery/recovery.hpp"
@@ -25,14 +26,14 @@ using base::Error;
 using base::text;
 
 // Takes the lock that a running member holds. A copy of a directory may have no lock
-// file, and none is created in it.
+// file, and none is created in it. A member may also run although its files are deleted.
 fs::FilePtr lockIfPresent(fs::Directory& directory, const std::string& path) {
   auto lock = directory.open("lock");
   if (lock) return *std::move(lock);
-  if (lock.error() == std::errc::no_such_file_or_directory) return nullptr;
-  if (lock.error() == std::errc::device_or_resource_busy) {
+  if (lock.error() == std::errc::device_or_resource_busy || isWatchedByMember(path)) {
     fail(text(path, " is in use"), "stop the member first");
   }
+  if (lock.error() == std::errc::no_such_file_or_directory) return nullptr;
   failToRead(path, lock.error());
 }
 
