@@ -79,7 +79,7 @@ def released_trees(_: Context) -> Outcome:
     """Runs trees that the tools of earlier releases have created."""
     return combined(
         _released(commit, stage)
-        for commit in (older.SIXTH, older.SEVENTH, older.EIGHTH, older.NINTH)
+        for commit in (older.SIXTH, older.SEVENTH, older.EIGHTH, older.NINTH, older.TENTH)
         for stage in ("ELECTION", "COMMIT", "READY")
     )
 
