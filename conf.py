@@ -63,7 +63,7 @@ html_use_index = False
 html_domain_indices = False
 html_permalinks_icon = "§"
 
-copybutton_selector = "div[class*=highlight-] > div.highlight pre"
+copybutton_selector = "div[class*=highlight-] > div.highlight pre:not(.b-session)"
 copybutton_prompt_text = "$ "
 copybutton_line_continuation_character = "\\"
 html_context = {"book_base": os.environ.get("BOOK_BASE", "/")}

@@ -15,6 +15,7 @@ LAYERS = {
     "exercises": "exercises: start, check, hint, reset, solution, grade, and their acceptance",
     "quiz": "the questions of the pages, for quizzes elsewhere",
     "own": "a tree of the reader's own: holes to fill, stage by stage",
+    "shell": "a Bash whose commands reach only a temporary cluster",
     "teaching": "how long chapters take in class, and questions for an exam",
     "grading": "everybody's submissions: judged in sandboxes, marked as a course wants it",
     "project": "trees of students' own, marked by the book's tests and by random faults",

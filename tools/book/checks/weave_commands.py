@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import os
 import re
 import shlex
+import shutil
 import sys
 from collections.abc import Iterator
+from contextlib import suppress
 from pathlib import Path
 
 from book.checks import code
@@ -16,6 +19,8 @@ from book.common import process, sources
 from book.common.paths import ROOT
 from book.cpp import cmake
 from book.exercises.build_tree import replaced
+from book.lab.cluster import etcds
+from book.lab.conformance import peers
 from weave import story
 from weave.errors import WeaveError
 from weave.pages import coverage as coverage_of
@@ -23,6 +28,7 @@ from weave.pages import orders, outputs, rst, stage_tests
 from weave.story import Chapter
 from weave.trees.history import History
 
+SHELL = ("tools/book/shell", "tools/book/lab/cluster")
 ENV = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1"}
 
 
@@ -82,7 +88,7 @@ def _directives() -> Iterator[rst.Directive]:
 
 def has_directive(kind: str, page: Path) -> bool:
     """A fast test that may also match inside a literal block, but never misses a directive."""
-    pattern = r"run::|terminal::(?!\s+:etcd:)" if kind == "run" else f"{kind}::"
+    pattern = r"run::|shell::|terminal::(?!\s+:etcd:)" if kind == "run" else f"{kind}::"
     return page.is_file() and bool(re.search(pattern, page.read_text(encoding="utf-8")))
 
 
@@ -90,14 +96,24 @@ def run_directives(kind: str, slug: str, context: Context) -> Outcome:
     """Runs a chapter's `run` or `break-it` directives and compares the results with its page."""
     directives, book = _on_page(kind, slug), story.load()
     stages = {stage.name for stage in book.stages_of(slug)}
-    stages |= {directive.options.get("stage", "") for directive in directives}
-    alone = {
+    stages |= {outputs.stage_name(book, directive) for directive in directives}
+    variables = {
         f"WEAVE_CMAKE_{stage}": shlex.quote(f"-DBOOK_ALONE={replaced(stage)}")
         for stage in book.names
         if stage in stages
     }
+    if any(directive.name == "shell" for directive in directives):
+        variables["WEAVE_ETCDCTL"] = os.pathsep.join(_clients())
     flags = ["--rewrite"] if context.rewrite else []
-    return _outcome_of(len(directives), "outputs", slug, "--only", kind, *flags, **alone)
+    return _outcome_of(len(directives), "outputs", slug, "--only", kind, *flags, **variables)
+
+
+def _clients() -> list[str]:
+    """Returns the system's etcdctl, and also the newest one if Go can build it."""
+    found = [shutil.which("etcdctl") or ""]
+    with suppress(peers.Absent):
+        found.append(etcds.tool("etcdctl"))
+    return found
 
 
 def directive_inputs(kind: str, slug: str) -> Iterator[str]:
@@ -118,8 +134,10 @@ def _command_inputs(history: History, chapter: Chapter, at: rst.Directive) -> It
     if at.options.get("in") == "repo":
         yield sources.digest(TREE + ("exercises", "tools", "book"))
         return
+    if at.name == "shell":
+        yield sources.digest(SHELL)
     try:
-        stage = coverage_of.stage_of(history, at.options.get("stage", ""), chapter)
+        stage = coverage_of.stage_of(history, outputs.stage_name(history.story, at), chapter)
     except WeaveError:
         return  # running the command reports this error with its location
     if order := at.options.get("order"):

@@ -1,11 +1,11 @@
 """The commands that run the node, benchmark it and test it under faults."""
 
 # Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP045
+# ruff: noqa: UP006, UP035, UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Optional
+from typing import List, Optional
 
 import typer
 
@@ -60,6 +60,37 @@ def cluster(
         return
     usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
     show.run(nodes, folder or usual, port, first, etcd, optimised)
+
+
+@command()
+def shell(
+    words: Optional[List[str]] = typer.Argument(
+        None,
+        metavar="[CHAPTER] [-- FLAGS]",
+        show_default=False,
+        help="Chapter whose server to run, and flags for every member. Default: the finished "
+        "raftetcd.",
+    ),
+    count: int = typer.Option(3, "--members", min=1, max=5, help="Number of members at the start."),
+    join_etcd: bool = typer.Option(
+        False, "--join-etcd", help="Start with stock etcd. Members that you add run our server."
+    ),
+    tree: Optional[Path] = typer.Option(
+        None, "--tree", metavar="DIR", show_default=False, help="Build the server from your tree."
+    ),
+    program: Optional[Path] = typer.Option(
+        None, "--program", metavar="FILE", show_default=False, help="Run this built server."
+    ),
+) -> None:
+    """Type etcdctl and curl commands at a temporary cluster, and stop or crash its members."""
+    from book.shell import command as shell_command
+    from weave.pages.shell import Launch
+
+    flags = list(words or [])
+    chapter = flags.pop(0) if flags and not flags[0].startswith("-") else ""
+    if tree and program:
+        raise Refusal("--tree and --program both choose the server", "omit one of them")
+    shell_command.run(Launch(chapter, count, join_etcd, tuple(flags)), tree, program)
 
 
 @command()

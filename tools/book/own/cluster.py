@@ -57,9 +57,11 @@ def watch_of(own: Folder) -> OwnWatch:
     return (DriverWatch if own.stage in driver.stages() else RaftkvWatch)(own, list(_about(own)))
 
 
-def build(mirror: run_tests.Mirror, progress: cmake.Tell | None = None) -> Path:
+def build(
+    mirror: run_tests.Mirror, progress: cmake.Tell | None = None, server: str = "raftkv"
+) -> Path:
     """Builds a member's program where `own check` has compiled the libraries."""
-    target = driver.TARGET if mirror.folder.stage in driver.stages() else "raftkv"
+    target = driver.TARGET if mirror.folder.stage in driver.stages() else server
     with exclusive(mirror.tree.with_suffix(".lock")):
         mirror.sync()
         mirror.configure(target)

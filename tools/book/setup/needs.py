@@ -638,6 +638,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "raftcheck": _without(COMPILE, "unifdef") + JSON,  # the C++ starter uses make
     "cluster": CLUSTER + CURL,
     "cluster-etcd": CLUSTER + ETCDCTL,
+    "shell": CLUSTER + CURL + ETCDCTL,
     "differential": CLUSTER + GRPC,
     "kubernetes": CLUSTER + OPENSSL,
     "kubernetes-record": CLUSTER + OPENSSL + RECORDER,

@@ -25,8 +25,8 @@ from pathlib import Path
 from weave.errors import WeaveError
 from weave.files import write_if_changed
 from weave.locks import exclusive
-from weave.pages import coverage, orders, rst, stage_tests, terminal
-from weave.story import Chapter, Stage
+from weave.pages import coverage, orders, rst, shell, stage_tests, terminal, typist
+from weave.story import Chapter, Stage, Story
 from weave.trees import emit
 from weave.trees.cmake import same_everywhere
 from weave.trees.history import History
@@ -109,6 +109,9 @@ def _check(
             sessions.setdefault((job.directive.file, job.stage.name), []).append(job.directive)
     for (_, stage), blocks in sessions.items():
         errors += _run_session(blocks, history.root / "build/stages" / stage)
+    for job in jobs:
+        if job.directive.name == "shell":
+            errors += _type_session(history, job)
     planted = [job for job in jobs if job.directive.name == "break-it"]
     with ThreadPoolExecutor(BUILDERS) as pool:
         for found in pool.map(
@@ -125,9 +128,16 @@ def _check(
 
 
 def kind_of(directive: rst.Directive) -> str:
-    """A `terminal` block is checked with the `run` blocks, unless it needs stock etcd."""
-    is_ours = directive.name == "terminal" and not terminal.uses_etcd(directive)
+    """Sessions are checked with the `run` blocks, except for the recipes for stock etcd."""
+    is_ours = directive.name in ("shell", "terminal") and not terminal.uses_etcd(directive)
     return "run" if is_ours else directive.name
+
+
+def stage_name(story: Story, directive: rst.Directive) -> str:
+    """Returns the stage that a directive asks for, or "" for that of its chapter."""
+    if directive.name == "shell" and directive.argument:
+        return shell.launch_of(directive).stage(story).name
+    return directive.options.get("stage", "")
 
 
 def _jobs(
@@ -139,9 +149,13 @@ def _jobs(
         if wanted and chapter.slug not in wanted:
             continue
         for directive in rst.read(path, history.root).directives:
+            if directive.name == "shell" and not directive.argument:
+                continue  # it belongs to the job of its launcher
             if kind_of(directive) in ((only,) if only else ("run", "break-it")):
                 try:
-                    stage = coverage.stage_of(history, directive.options.get("stage", ""), chapter)
+                    stage = coverage.stage_of(
+                        history, stage_name(history.story, directive), chapter
+                    )
                     if directive.name == "break-it":
                         coverage.break_of(history, directive, chapter)
                     jobs.append(Job(directive, chapter, stage))
@@ -255,8 +269,10 @@ def _whole(job: Job) -> bool:
     return bool(re.search(r"\b(?:ctest|cmake)\b", job.directive.argument))
 
 
-def _programs(job: Job) -> list[str]:
+def _programs(history: History, job: Job) -> list[str]:
     """The targets that a command needs."""
+    if job.directive.name == "shell":
+        return [shell.server_of(history.story, job.stage)]
     text = job.directive.argument or "\n".join(job.directive.content)  # `terminal` has no argument
     return re.findall(r"(?<![\w/])(?:\./)?b/(?:\w+/)*(\w+)", text)
 
@@ -278,7 +294,7 @@ def _prepare(history: History, stage: Stage, jobs: list[Job]) -> WeaveError | No
     ]
     if failed or not runs:
         return failed
-    needs = [name for job in runs for name in _programs(job)]
+    needs = [name for job in runs for name in _programs(history, job)]
     whole = any(_whole(job) for job in runs)
     good, out = _build(tree, [] if whole else needs) if whole or needs else (True, "")
     return (
@@ -327,6 +343,17 @@ def _run(history: History, job: Job) -> list[str]:
 
 def _run_session(blocks: list[rst.Directive], tree: Path) -> list[WeaveError]:
     return terminal.check(blocks, lambda command: _call(command, tree, PATIENCE)[1])
+
+
+def _type_session(history: History, job: Job) -> list[WeaveError]:
+    """Types a session once for each client in WEAVE_ETCDCTL, or with the client on the PATH."""
+    page = rst.read(history.root / job.directive.file, history.root).directives
+    session = next(each for each in shell.sessions(page) if each.blocks[0] == job.directive)
+    program = history.root / "build/stages" / job.stage.name / "b" / _programs(history, job)[0]
+    clients = os.environ.get("WEAVE_ETCDCTL", "").split(os.pathsep)
+    with ThreadPoolExecutor() as pool:
+        results = pool.map(lambda client: typist.check(session, program, client), clients)
+        return [error for errors in results for error in errors]
 
 
 def _without_new_tests(printed: list[str], shown: list[str]) -> list[str]:

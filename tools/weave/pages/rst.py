@@ -41,6 +41,7 @@ LITERAL = (
     "parsed-literal",
     "raw",
     "run",
+    "shell",
     "supporting",
     "terminal",
     "toctree",

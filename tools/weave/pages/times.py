@@ -19,7 +19,16 @@ LINES_TYPED_PER_MINUTE = 5
 MINUTES_PER_COMMAND = 2
 ROUNDING_MINUTES = 5
 AROUND_PROSE = (*excerpts.VERBS, "after")  # only their content is prose
-NOT_PROSE = ("run", "terminal", "attempt", "example", "for-teachers", "on-slide", *coverage.FOLDS)
+NOT_PROSE = (
+    "run",
+    "shell",
+    "terminal",
+    "attempt",
+    "example",
+    "for-teachers",
+    "on-slide",
+    *coverage.FOLDS,
+)
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 

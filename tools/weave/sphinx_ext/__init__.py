@@ -5,6 +5,7 @@ after                        prose between the lines of an excerpt
 attempt example repair       a wrong function, the recorded output of a run, and *Repair it*
 chapter map proofs measured  what a page says about its stage, generated
 run break-it                 commands and breaks, re-run by `weave outputs`
+shell                        a session of `./book shell`, typed again by `weave outputs`
 invariant, :inv:             a named invariant, and links to it
 etcd-walk etcd-source        a call path through etcd, and lines of etcd
 supporting                   files that a chapter lists instead of teaching
@@ -30,6 +31,7 @@ from weave.sphinx_ext import (
     page,
     roles,
     rules,
+    shell,
     source,
     supporting,
 )
@@ -66,6 +68,7 @@ def setup(app: Any) -> dict[str, Any]:
     app.add_directive("supporting", supporting.SupportingDirective)
     etcd_listing.setup(app)
     page.setup(app)
+    shell.setup(app)
     roles.setup(app)
     rules.setup(app)
     folds.setup(app)

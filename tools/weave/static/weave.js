@@ -64,26 +64,46 @@
     return done ? Promise.resolve() : Promise.reject(new Error("copy refused"));
   }
 
-  function wireCopy(figure) {
-    const button = document.createElement("button");
-    button.type = "button";
-    button.className = "x-copy";
-    button.textContent = _("Copy");
-    button.setAttribute("aria-label", _("Copy the code"));
+  function copyOnClick(button, text, label) {
+    label(_("Copy"));
     button.addEventListener("click", () => {
-      copy(codeOf(figure))
+      copy(text())
         .then(
           () => _("Copied"),
           () => _("Failed"),
         )
         .then((word) => {
-          button.textContent = word;
-          setTimeout(() => {
-            button.textContent = _("Copy");
-          }, 1500);
+          label(word);
+          setTimeout(() => label(_("Copy")), 1500);
         });
     });
+  }
+
+  function wireCopy(figure) {
+    const button = document.createElement("button");
+    button.type = "button";
+    button.className = "x-copy";
+    button.setAttribute("aria-label", _("Copy the code"));
+    copyOnClick(
+      button,
+      () => codeOf(figure),
+      (word) => (button.textContent = word),
+    );
     figure.querySelector("figcaption").append(button);
+  }
+
+  // A session's lines are copied singly, because a command must wait for the previous one.
+  function wireTypedLine(line) {
+    const button = document.createElement("button");
+    button.type = "button";
+    button.className = "b-copy-line";
+    button.setAttribute("aria-label", `${_("Copy")}: ${line.textContent}`);
+    copyOnClick(
+      button,
+      () => line.textContent,
+      (word) => (button.dataset.word = word),
+    );
+    line.after(button);
   }
 
   function wireComments(figure) {
@@ -137,6 +157,7 @@
       figure.querySelectorAll(".x-log").forEach(foldLogCall);
       if (isPhone) noteIndentation(figure);
     }
+    document.querySelectorAll(".b-session :is(.b-typed, .b-input)").forEach(wireTypedLine);
   }
 
   if (document.readyState === "loading") document.addEventListener("DOMContentLoaded", start);

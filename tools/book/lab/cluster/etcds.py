@@ -106,10 +106,14 @@ def tool(name: str) -> str:
 
 
 def of(
-    etcd: Path, addresses: Sequence[members.Address], folder: Path, *flags: str
+    etcd: Path,
+    addresses: Sequence[members.Address],
+    folder: Path,
+    *flags: str,
+    names: Sequence[str] = (),
 ) -> list[members.Member]:
     """Configures members like `members.of`, and adds the advertised URLs, which etcd requires."""
-    found = members.of(etcd, addresses, folder, *flags)
+    found = members.of(etcd, addresses, folder, *flags, names=names)
     for member in found:
         member.command += ["--advertise-client-urls", member.client]
         member.command += ["--initial-advertise-peer-urls", member.peer]

@@ -63,9 +63,10 @@ def program(name: str = "raftkv", progress: cmake.Tell | None = None) -> Path:
     return programs.build(tree, tree / "t-simulate", name, progress, kind="Release", tests=False)
 
 
-def unoptimised_program(name: str, progress: cmake.Tell | None = None) -> Path:
-    """Builds a program of the last stage in the shortest time. Do not use it for measurements."""
-    tree = stage_tree()
+def unoptimised_program(name: str, progress: cmake.Tell | None = None, stage: str = "") -> Path:
+    """Builds a program, by default of the last stage, in the shortest time. Do not use it for
+    measurements."""
+    tree = stage_tree(stage)
     return programs.build(tree, tree / "t-cluster", name, progress, precompiled=False, tests=False)
 
 
@@ -165,10 +166,16 @@ def must_be_free(ports: list[int]) -> None:
             ) from None
 
 
-def of(program: Path, addresses: Sequence[Address], folder: Path, *flags: str) -> list[Member]:
+def of(
+    program: Path,
+    addresses: Sequence[Address],
+    folder: Path,
+    *flags: str,
+    names: Sequence[str] = (),
+) -> list[Member]:
     """Configures the members of a cluster whose data directories are in `folder`, without starting
     them. The command lines work for etcd, raftkv and raftetcd."""
-    names = [f"member{number}" for number in range(1, len(addresses) + 1)]
+    names = names or [f"member{number}" for number in range(1, len(addresses) + 1)]
     initial_cluster = ",".join(
         f"{name}={addr.peer}" for name, addr in zip(names, addresses, strict=True)
     )

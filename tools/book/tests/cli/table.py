@@ -193,6 +193,17 @@ CLUSTERS = (
         "is process",
         meanwhile=(Row(f"{ETCDCTL} put color red && {ETCDCTL} get color", "color\nred"),),
     ),
+    Row("./book shell front-door", "has no server of its own", status=1),
+    Row("./book shell", "needs a terminal", status=1),
+    Row(
+        "echo 'etcdctl put color red; exit' | script -qec './book shell --members 1' /dev/null",
+        r"\bOK\b",
+    ),
+    Row(
+        "echo 'log a ersion; exit' | script -qec './book shell --join-etcd --members 1' /dev/null",
+        "etcd Version|etcd-version",
+        skip_if="stock etcd is unavailable",
+    ),
     compiles("./book cluster --migrate 3.4 --optimised", "raftetcd", NO_ETCD),
 )
 KUBERNETES = (

@@ -1,0 +1,1 @@
+"""`./book shell`: a Bash whose commands reach only a temporary cluster."""
