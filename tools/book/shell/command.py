@@ -16,7 +16,7 @@ from contextlib import contextmanager, suppress
 from dataclasses import replace
 from pathlib import Path
 
-from book.common import process, terminal
+from book.common import polling, process, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members
@@ -93,7 +93,13 @@ def _scratch() -> Iterator[Path]:
                     os.kill(pid, signal.SIGKILL)
                 except OSError:  # it has exited, or belongs to another user after sudo
                     spared.add(pid)
-        shutil.rmtree(folder, ignore_errors=True)
+        polling.until(lambda: _delete(folder), f"to delete {folder}", 5, "delete it yourself")
+
+
+def _delete(folder: Path) -> bool:
+    """Can fail at first, because a thread may still be writing a member's last log lines."""
+    shutil.rmtree(folder, ignore_errors=True)
+    return not folder.exists()
 
 
 def _isolate(folder: Path) -> None:
