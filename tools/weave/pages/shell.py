@@ -38,7 +38,7 @@ class Launch:
 
     @property
     def banner(self) -> str:
-        *others, last = NAMES[: self.members]
+        *others, last = list(NAMES[: self.members])
         if not others:
             return "Member a is running. Type help, or exit to stop it."
         names = f"{', '.join(others)} and {last}"

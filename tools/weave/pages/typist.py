@@ -117,7 +117,8 @@ class Terminal:
 def check(session: shell.Session, program: Path, etcdctl: str = "") -> list[WeaveError]:
     """Types a session at `program`, up to its first difference. `etcdctl` is the client's path."""
     first = session.blocks[0]
-    launcher = [ROOT / "book", "shell", "--program", program, *shlex.split(first.argument)[2:]]
+    launcher = [str(ROOT / "book"), "shell", f"--program={program}"]
+    launcher += shlex.split(first.argument)[2:]
     path = [str(Path(etcdctl).parent)] if etcdctl else []
     env = os.environ | {"PATH": os.pathsep.join([*path, os.environ["PATH"]])}
     with Terminal(launcher, env, session.launch.prompt) as terminal:
