@@ -1,0 +1,131 @@
+// node against_etcdctl.mjs SEED COUNT: runs generated lines at the page's prompt, and in Bash with
+// the real etcdctl on a native raftetcd, and reports the differences. The check `prompt-etcdctl`
+// starts that raftetcd, and passes $client_a, $peer_a, $peer_d, $peer_e and BOOK_ETCDCTL.
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { tableLines } from "../js/etcdctl/formats.js";
+import { generatedCommands } from "./generated_commands.mjs";
+import { Reader } from "./reader.mjs";
+
+const MIN_COMPARED = 0.9;
+const PATIENCE_MS = 20_000;
+const QUIET_MS = 300;
+// Without endpoints, etcdctl would connect to port 2379, where the user's own etcd may be.
+const WRAPPER = `etcdctl() {
+  [[ $1 == --endpoints=* ]] || set -- "--endpoints=$client_a" "$@"
+  exec "$BOOK_ETCDCTL" "$@"
+}`;
+
+/** IDs, addresses, times, and numbers that depend on when the log and the file were written. */
+const MASKS = [
+  [/(?<=Member |cluster ) +/g, ""],
+  [/\b(?!7f{15}|f{16}|0{12}|9223372036854775|9007199254740993)([\da-f]{14,16}|\d{16,20})\b/g, "ID"],
+  [/http:\/\/(127\.0\.0\.1|[a-e]):\d+/g, "URL"],
+  [/\b[\d.]+[µm]s\b|(?<=took\W+)[\d.]+s|(?<="Took" : )0s|(?<=│ )0s|(?<="ts":")[^"]+/g, "TIME"],
+  [/(?<=remaining\(|"ttl":|"TTL" : (?=\d+\n"GrantedTTL))\d+/g, "N"],
+  [/(?<="(raft\w+|dbSize|dbSizeInUse|hash)" ?: ?)\d+/gi, "N"],
+  [/[\d.]+ k?B(, | │ )[\d.]+ k?B\1\d+%|(?<=false(, | │ ))\d+\2\d+\2\d+|(?<=URL(, | │ ))\d+/g, "N"],
+  [/,"stacktrace":.*/g, "}"],
+];
+
+function comparable(lines, status) {
+  const text = lines
+    .join("\n")
+    .replace(/^.*"msg":"retrying of unary invoker failed".*\n/gm, "")
+    .replace(/\n*(Did you mean this\?|Run 'etcdctl --help')[^]*/, "")
+    .replace(/(^|\n)Usage:\n[^]*?(?=\nError: |$)/, "")
+    .replace(/^[┌│├└].*/gm, (row) => row.replace(/([ ─])\1+/g, "$1"));
+  const masked = MASKS.reduce((all, [pattern, mask]) => all.replace(pattern, mask), text);
+  return `${masked.replace(/^\n/, "")}\nexit ${status}`;
+}
+
+/** Members are listed in the order of their IDs, which differ. */
+const inAnyOrder = (text) =>
+  text
+    .split(/[\n,{}[\]"]/)
+    .sort()
+    .join();
+
+/** Masking loses a table's layout, so the page's function must reproduce the real table. */
+function hasSameLayout(lines) {
+  const table = lines.filter((line) => /^[┌│├└]/.test(line));
+  const cells = (row) =>
+    row
+      .split("│")
+      .slice(1, -1)
+      .map((cell) => cell.trim());
+  const [titles, ...rows] = table.filter((line) => line[0] === "│").map(cells);
+  return !titles || tableLines(titles, rows).join("\n") === table.join("\n");
+}
+
+/** Runs a line in Bash. With `stopAfter`, it presses Ctrl-C when so many lines have appeared. */
+async function runReal(line, env, stopAfter) {
+  const script = `${WRAPPER}\nexec 2>&1\n${line}`;
+  const child = spawn("bash", ["-c", script], { env, stdio: ["ignore", "pipe", "inherit"] });
+  const chunks = [];
+  const lines = () => Buffer.concat(chunks).toString().split("\n").slice(0, -1);
+  let timer;
+  const stopWhenQuiet = () => {
+    clearTimeout(timer);
+    timer = setTimeout(
+      () => child.kill("SIGINT"),
+      lines().length >= stopAfter ? QUIET_MS : PATIENCE_MS,
+    );
+  };
+  child.stdout.on("data", (chunk) => stopWhenQuiet(chunks.push(chunk)));
+  stopWhenQuiet();
+  const [status] = await once(child, "close");
+  clearTimeout(timer);
+  return { lines: lines(), status: status ?? 130 };
+}
+
+function realEnvironment() {
+  const names = ["PATH", "BOOK_ETCDCTL", "client_a", "peer_a", "peer_d", "peer_e"];
+  const env = Object.fromEntries(names.map((name) => [name, process.env[name]]));
+  return { ...env, ETCD_CLIENT_DEBUG: "error", LC_ALL: "C.UTF-8" };
+}
+
+/** Sets $lease and the members' IDs, as the page's shell does. */
+function remember(env, line, lines) {
+  env.lease = /^lease (\w{16}) granted with TTL\(\d+s\)$/m.exec(lines.join("\n"))?.[1] ?? env.lease;
+  if (env.id_a && !line.includes("member add")) return;
+  const words = ["--endpoints", env.client_a, "member", "list"];
+  for (const row of execFileSync(env.BOOK_ETCDCTL, words, { env, encoding: "utf8" })
+    .trim()
+    .split("\n")) {
+    env[row.includes("unstarted") ? "id_d" : "id_a"] = row.split(",")[0];
+  }
+}
+
+const [seed, count] = process.argv.slice(2).map(Number);
+const [reader, env] = [await Reader.boot({ members: 1 }), realEnvironment()];
+const all = generatedCommands(seed, count);
+const totals = { agreed: 0, differed: 0, lacking: 0, succeeded: 0 };
+for (const line of all) {
+  await reader.run(`${line}${line.includes("<<<") ? "" : " </dev/null"}`, 3000);
+  const stopAfter = reader.shell.state === "busy" ? reader.lines.length : Infinity;
+  if (reader.shell.state !== "ready") await reader.interrupt();
+  if (reader.events.some(({ kind, text }) => kind === "lack" && text.includes("lacks"))) {
+    totals.lacking++;
+    continue;
+  }
+  const printed = reader.events
+    .filter(({ kind }) => !/typed|note/.test(kind))
+    .map(({ text }) => text);
+  const real = await runReal(line, env, stopAfter);
+  remember(env, line, real.lines);
+  const isHelp = real.status === 0 && real.lines.includes("Usage:");
+  const [ours, theirs] = [
+    comparable(printed, reader.status),
+    comparable(isHelp ? [] : real.lines, real.status),
+  ];
+  const isUnordered = / member |lease (list|timetolive)/.test(line);
+  const agrees =
+    (isUnordered ? inAnyOrder(ours) === inAnyOrder(theirs) : ours === theirs) &&
+    hasSameLayout(real.lines);
+  totals[agrees ? "agreed" : "differed"]++;
+  totals.succeeded += real.status === 0;
+  if (!agrees) console.log(`$ ${line}\n--- the page\n${ours}\n--- etcdctl\n${theirs}\n`);
+}
+console.log(`seed ${seed}, ${all.length} commands: ${JSON.stringify(totals)}`);
+process.exitCode = totals.differed || totals.agreed < MIN_COMPARED * all.length ? 1 : 0;
