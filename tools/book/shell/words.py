@@ -22,6 +22,7 @@ from book.own.confined import ConfinedMember
 
 MAX_SECONDS = 30.0
 IS_LEADER = "\netcd_server_is_leader 1\n"
+NO_CAMPAIGN = ("--election-timeout=50000", "--initial-election-tick-advance=false")
 T = TypeVar("T")
 
 
@@ -47,15 +48,23 @@ class Cluster:
 
     def begin(self) -> None:
         """Starts the first members, and makes the first of them the leader."""
-        self.start(*self.founders)
-        # raftkv has no request that moves the leadership, but every leader hands over when it
-        # stops. It chooses the peer that has been connected longest, so each member gets a turn.
-        for _ in range(3 * len(self.founders)):
-            if (leader := self._await_leader()) == self.founders[0]:
+        first, *others = self.founders
+        # raftkv has no request that moves the leadership. So the others wait for the first
+        # member's campaign, and then restart one at a time with their usual election timeout.
+        for _ in range(3):
+            for name in others:
+                self.members[name].start(*NO_CAMPAIGN)
+            self.start(first)
+            for name in others:
+                _await_start(self.members[name])
+            for name in others:
+                self._await_leader()
+                self.crash(name)
+                self.start(name)
+            if self._await_leader() == first:
                 return
-            self.stop(leader)
-            self.start(leader)
-        raise Refusal(f"{self.founders[0]} did not become the leader", "try again")
+            self.crash(*self.founders)
+        raise Refusal(f"{first} did not become the leader", "try again")
 
     def reply(self, word: str, *arguments: str) -> str:
         """Carries out a word, and returns Bash code that reports the result."""
