@@ -106,7 +106,7 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
   const auto isIt = [why](const Remedy& each) {
     return why == base::Error(each.why, std::generic_category());
   };
-  const auto* const found = std::ranges::find_if(kRemedies, isIt);
+  const auto found = std::ranges::find_if(kRemedies, isIt);
   return found == kRemedies.end() ? otherwise : found->remedy;
 }
 
