@@ -54,7 +54,7 @@ export default [
   },
   {
     // Run by pages, their workers and Node.
-    files: ["tools/{drawing,judge}/*.js", "tools/site/prompt/js/{etcdctl,shell}/*.js"],
+    files: ["tools/{drawing,judge}/*.js", "tools/site/prompt/js/{,etcdctl/,shell/}*.js"],
     languageOptions: { globals: globals["shared-node-browser"] },
   },
   { files: ["tools/site/play/sw.js"], languageOptions: { globals: globals.serviceworker } },

@@ -21,6 +21,7 @@ IN_BACKGROUND = {
     "compiler": "The in-page C++ compiler",
     "evening": "The tutorial's checker",
     "broken": "Break it",
+    "prompt": "The etcdctl prompt",
 }
 
 

@@ -285,6 +285,14 @@ WASM = (
         "800 MB.",
     ),
     _need("lld-19", "links WebAssembly", NO_PLAYER, command="wasm-ld-19"),
+    _need(
+        "binaryen",
+        "lets the server's threads take turns on the one thread of a page",
+        "the pages have no etcdctl prompt; the check `prompt` is skipped",
+        command="wasm-opt",
+        why="WebKit cannot switch WebAssembly's stacks, so Binaryen's Asyncify rewrites the "
+        "functions to save and restore their own locals.",
+    ),
     *(
         _need(package, "the C and C++ standard libraries for WebAssembly", NO_PLAYER)
         for package in (

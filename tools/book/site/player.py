@@ -40,6 +40,7 @@ PRODUCTS = {
     "scripts": ("compiler/editor.js", "zip.js"),
     "threads": ("compiler/threads.tar.gz", RUNNER),
     "evening": ("compiler/evening.tar.gz",),
+    "prompt": ("raftetcd.wasm.gz", "raftetcd.licenses.txt"),
     "compiler": (
         COMPILER_FACTS,
         "compiler/worker.js",
@@ -48,7 +49,9 @@ PRODUCTS = {
     ),
 }
 # The files that a page opened through file:// can fetch. The compiler is too large to store twice.
-FETCHED = re.compile(r"[^/]+\.wasm|(?!compiler/).*\.json|scenes/.*|compiler/threads\.tar\.gz")
+FETCHED = re.compile(
+    r"[^/]+\.wasm(\.gz)?|(?!compiler/).*\.json|scenes/.*|compiler/threads\.tar\.gz"
+)
 
 # The contents of a file, or the path of a built file, which is hard-linked if possible.
 Source = bytes | Path
@@ -150,6 +153,7 @@ def _built(root: Path, exercises: list[model.Exercise]) -> dict[str, Path]:
     built = root / "build" / "play"
     packs = {page.pack_of(exercise) for exercise in exercises}
     names = ["core.wasm", "broken.wasm", "bugs.json", "zip.js", "zip.js.licenses.txt"]
+    names += PRODUCTS["prompt"]
     names += [
         f"compiler/{name}"
         for name in _listing(built / "compiler")

@@ -130,6 +130,12 @@ def place_threads(tell: cmake.Tell | None = None) -> None:
     threads.write_archive(program)
 
 
+def unpacked_sysroot() -> Path:
+    """Returns a folder with the compiler's headers and libraries, for a native clang."""
+    _sysroot()
+    return objects.unpacked(SYSROOT)
+
+
 def remove() -> None:
     """Where it can't be made, pages have no editor for C++."""
     shutil.rmtree(PAGE_COMPILER, ignore_errors=True)

@@ -6,6 +6,7 @@
     broken        broken.wasm, the playground's nodes with planted bugs
     threads       threads.wasm, which replays thread scenes with another schedule
     evening       the pack of the tutorial: raftcheck's core, and the glue for the reader's file
+    prompt        raftetcd.wasm, the whole server behind the etcdctl prompt
     disk          the bundles for pages that are opened through file://
     exercise/ID   the pack of one exercise, and the products that the pack needs
     listings/SLUG the pack with which a chapter's listings are edited and run, and the compiler
@@ -22,10 +23,10 @@ from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.exercises import model, page
 from book.listings import offer
-from book.wasm import broken, bundle, compiler, core
+from book.wasm import broken, bundle, compiler, core, prompt
 from book.wasm.listings import pack
 
-NAMES = ("node", "scripts", "compiler", "broken", "threads", "evening", "disk")
+NAMES = ("node", "scripts", "compiler", "broken", "threads", "evening", "prompt", "disk")
 EXERCISE = "exercise/"
 
 
@@ -43,6 +44,8 @@ def missing_tools(name: str) -> str:
     """Says which tools a product needs that are not installed; empty if none is missing."""
     if name in ("node", "broken"):
         return core.absent()
+    if name == "prompt":
+        return prompt.absent()
     if name in ("scripts", "disk"):
         return bundle.absent()
     return compiler.absent() or bundle.absent()
@@ -72,6 +75,8 @@ def make(name: str, on_progress: cmake.Tell | None = None) -> None:
         core.place(stage_tree(), on_progress)
     elif name == "broken":
         broken.build(on_progress)
+    elif name == "prompt":
+        prompt.place(on_progress)
     elif name == "scripts":
         bundle.place_scripts()
     elif name == "disk":
@@ -93,6 +98,7 @@ def make_all(on_progress: cmake.Tell | None = None) -> None:
         compiler.remove()
     else:
         compiler.place(on_progress)
+    prompt.place(on_progress)
 
 
 def _exercise(name: str) -> model.Exercise | None:

@@ -13,6 +13,7 @@ from book.checks import (
     pages,
     paper,
     player,
+    prompt,
     pypi,
     python_tests,
     readme,
@@ -70,6 +71,14 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             TREE + WEAVE + PAGES_COMPILER,
             needs=("compiler",),
             after=exercises,  # whose stored results it compares with
+        ),
+        long_check(
+            "prompt",
+            "raftetcd in WebAssembly is within its size limit, and loses no write under faults",
+            prompt.check,
+            (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "package-lock.json"),
+            depth=Depth.DEEP,
+            has_tests=True,
         ),
         long_check(
             "executed",
