@@ -6,8 +6,8 @@ const SCRIPTS = [
   "vendor/minisearch",
   "search/words",
   "search/query",
-  "search/names",
   "search/pasted",
+  "search/names",
   "search/sections",
   "search/ranking",
 ];

@@ -58,6 +58,7 @@ for (const [query, wanted] of [
   ["Watch", "watch"],
   ["become leader", "wordy"],
   ["why does a snapshot count when no leader failed", "wordy"],
+  ["why does a snapshot count 5 when no leader failed", "wordy"],
 ])
   test(`${query} finds ${wanted}`, () => assert.equal(first(query), wanted));
 

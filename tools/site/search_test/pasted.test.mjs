@@ -77,6 +77,7 @@ for (const [rule, query, wanted] of [
   ["a missing prefix", "Error: database space exceeded", "full"],
   ["a truncated message", "panic: tocommit(12) is out of range [lastIn", "tocommit"],
   ["another message type", "7 received a MsgVote message with higher term", "term"],
+  ["a hexadecimal ID", "8e9e05c52164694d a1b2c3d4e5f60718 is dropping proposal 7", "dropped"],
   ["an escape", String.raw`{"log":"failed:\ncannot access data directory"}`, "directory"],
 ])
   test(`${rule} finds the right entry`, () => assert.equal(first(query), `page#${wanted}`));
@@ -99,8 +100,19 @@ test("a line without an entry searches the text, and its quotation marks ask for
   assert.equal(first(json({ msg: "unknown prober fault", rtt: "0s" })), "prose#"));
 
 test("words that several messages share, or that a question only mentions, find no entry", () => {
-  for (const query of ["value 7 is out of range", "why is the prober dropping proposal number one"])
+  for (const query of [
+    "value 7 is out of range",
+    "why is the prober dropping proposal number 1",
+    "is etcd 3.5 dropping proposal bytes above 8589934592000 on 127.0.0.1:2379 too",
+  ])
     assert.deepEqual(engine.pasted.find(query), []);
+});
+
+test("a line of a Go file finds the passages on that file", () => {
+  const records = [page("other", "The peer."), page("file", "See v3_server.go:775.")];
+  const search = new SiteSearch({ records, synonyms: [] });
+  for (const query of ["v3_server.go:775", "v3_server.go:920", "what does v3_server.go:7 do"])
+    assert.equal(search.search(query).pages[0]?.record.url, "file", query);
 });
 
 const built = searchOf(process.env.BOOK_SITE ?? "build/site");
@@ -117,3 +129,13 @@ for (const [name, form] of Object.entries(FORMS))
     assert.ok(lines.length > 0);
     assert.deepEqual(missed, []);
   });
+
+for (const [line, name] of [
+  [json({ msg: "failed to revoke lease", error: "auth: invalid auth token" }), "failed-to-revoke-lease"],
+  ['etcdserver: failed to revoke 4777 ("auth: invalid auth token")', "failed-to-revoke-lease"],
+  [json({ msg: RETRY, error: "etcdserver: invalid auth token" }), "invalid-auth-token"],
+  ["panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only", "disallowed-v2-content"],
+  ["flag provided but not defined: -enable-v2", "flag-not-defined"],
+])
+  test(`${line} finds the site's entry`, () =>
+    assert.equal(built.search(line).pages[0].anchor, `symptom-${name}`));

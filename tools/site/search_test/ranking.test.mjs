@@ -109,6 +109,17 @@ test("a task finds the manual in any order and wording, and a concept finds the 
   assert.equal(found("member", records)[0], "chapter");
 });
 
+test("our manual follows etcd's only for a task of both, unless the query names our program", () => {
+  const terms = ["restore a backup", "add a member"];
+  const records = [
+    { ...page("ours", { kind: "manual", terms, title: "Backup" }), ours: true },
+    page("etcd", { kind: "manual", terms: [terms[0], "add a learner member"], text: "raftetcd" }),
+  ];
+  assert.deepEqual(found("restore a backup", records), ["etcd", "ours"]);
+  assert.deepEqual(found("add a member", records), ["ours", "etcd"]);
+  assert.deepEqual(found("restore a raftetcd backup", records), ["ours", "etcd"]);
+});
+
 test("Chinese words are found in another order", () => {
   const records = [page("it", { text: "数据：先备份，再恢复" })];
   assert.deepEqual(found("把数据备份恢复", records), ["it"]);

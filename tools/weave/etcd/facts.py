@@ -9,7 +9,10 @@ from __future__ import annotations
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
+from itertools import zip_longest
 from pathlib import Path
+
+from docutils import nodes
 
 from weave.errors import WeaveError
 from weave.etcd import links, listing, walk
@@ -18,7 +21,6 @@ from weave.pages import rst
 RECORD = "chapters/etcd-facts.txt"
 REWRITE = "./book test --only etcd-names --rewrite"
 TEST = re.compile(r"\bTest[A-Z]\w*")
-LINKED_LITERAL = re.compile(r"``([^`]+)``\s+\(:etcd:`([^`]+)`")
 HEADER = [
     f"# Verified against these commits. Do not edit; run {REWRITE}",
     *(f"# {one.name} {one.commit}" for one in links.PINNED.values()),
@@ -75,14 +77,22 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             yield Fact(("call", str(caller.link), caller.function, callee), file, step.line)
 
 
+def with_source(paragraph: nodes.Element) -> Iterator[tuple[str, nodes.Node | None]]:
+    """Yields each code that parentheses directly follow, and the link that opens them, if any."""
+    for code, after, link in zip_longest(paragraph, paragraph[1:], paragraph[2:]):
+        if isinstance(code, nodes.literal) and after and re.match(r"\s\(", after.astext()):
+            yield " ".join(code.astext().split()), link if len(after) == 2 else None
+
+
 def _messages(entry: rst.Directive, file: str) -> Iterator[Fact]:
     """Yields a fact for each message that is directly followed by a link in parentheses."""
-    text = "\n".join(entry.content)
-    for match in LINKED_LITERAL.finditer(text):
-        if len(words := match[1].split()) > 1:  # a single word is a metric, a flag or a name
-            line = entry.content_line + text.count("\n", 0, match.start())
-            link = links.parse(rst.Role("etcd", match[2], file, line).target)
-            yield Fact(("message", str(link), " ".join(words)), file, line)
+    for paragraph in entry.body().findall(nodes.paragraph):
+        line = entry.content_line + paragraph.line - 1
+        for text, link in with_source(paragraph):
+            # A single word is a metric, a flag or a name.
+            if " " in text and link and link.get("role") == "etcd":
+                target = links.parse(rst.Role("etcd", link.astext(), file, line).target)
+                yield Fact(("message", str(target), text), file, line)
 
 
 def steps(page: rst.Page) -> Iterator[walk.Step]:

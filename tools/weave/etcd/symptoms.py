@@ -1,4 +1,4 @@
-"""Reads the entries of the chapters' *Symptoms* from their source, without Sphinx."""
+"""Reads the entries of *Symptoms* from docutils' nodes, both in Sphinx and without it."""
 
 from __future__ import annotations
 
@@ -7,12 +7,12 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
 
-from weave.etcd import origins
+from docutils import nodes
 
-# The directive, and its paragraphs before the first field.
-HEAD = re.compile(r"^\.\. symptom:: +(\S+)\n((?:\n| +(?!:Cause:)\S.*\n)*)", re.MULTILINE)
-LITERAL = re.compile(r"``([^`]+)``( \()?")
-SOURCE = re.compile(r" \([^()]*(?::etcd:|`__)[^()]*\)")  # parentheses with a link
+from weave.etcd import facts, origins
+from weave.pages import rst
+
+FLAG_OR_METRIC = re.compile(r"--\S+|(etcd|grpc|process)_\S+")
 
 
 @dataclass(frozen=True)
@@ -26,22 +26,37 @@ class Entry:
     line: int
 
 
-def parse(text: str, file: str) -> Iterator[Entry]:
-    """Yields a page's entries. A message is code above the cause that parentheses follow."""
-    for found in HEAD.finditer(text):
-        first = " ".join(found[2].strip().partition("\n\n")[0].split())
-        messages = tuple(
-            code
-            for code, has_source in LITERAL.findall(" ".join(found[2].split()))
-            if has_source and not re.fullmatch(r"--\S+|(etcd|grpc|process)_\S+", code)
-        )
-        title = SOURCE.sub("", first).replace("``", "").rstrip(".")
-        yield Entry(found[1], title, messages, file, text.count("\n", 0, found.start()) + 1)
+def title(paragraph: nodes.Element) -> tuple[str, ...]:
+    """Returns prose and code in turn, without the parentheses that link a message's source."""
+    parts, in_source = [""], False
+    for node in paragraph.findall(nodes.Text):
+        text, prose = re.sub(r"\s+", " ", node.astext()), re.split(" ?[(（](?!.*[)）])", parts[-1])
+        if in_source:
+            parts[-1] += "".join(rest := re.split("[)）]", text, maxsplit=1)[1:])
+            in_source = not rest
+        elif isinstance(node.parent, nodes.literal):
+            parts += [text, ""]
+        elif len(prose) > 1 and node.parent is not paragraph:
+            parts[-1], in_source = prose[0], True
+        else:
+            parts[-1] += text
+    return (*parts[:-1], parts[-1].rstrip(".。"))
 
 
-def in_book(root: Path) -> list[Entry]:
-    pages = sorted(root.glob("chapters/*.rst"))
-    return [e for p in pages for e in parse(p.read_text(encoding="utf-8"), f"chapters/{p.name}")]
+def messages(forms: Iterable[nodes.Element]) -> tuple[str, ...]:
+    """Returns the messages in the paragraphs above an entry's cause."""
+    found = (text for form in forms for text, _ in facts.with_source(form))
+    return tuple(text for text in found if not FLAG_OR_METRIC.fullmatch(text))
+
+
+def in_book(root: Path, containing: str = "") -> Iterator[Entry]:
+    """Yields the entries of the chapters. `containing` avoids parsing those that lack a text."""
+    for page in sorted(root.glob("chapters/*.rst")):
+        if containing in page.read_text(encoding="utf-8"):
+            for entry in (d for d in rst.read(page, root).directives if d.name == "symptom"):
+                forms = entry.body().children[:-1]
+                heading = "".join(title(forms[0])) if forms else ""
+                yield Entry(entry.argument, heading, messages(forms), entry.file, entry.line)
 
 
 def spelling(message: str) -> str:

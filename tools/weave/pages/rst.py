@@ -66,6 +66,10 @@ class Directive:
     content_line: int = 0  # where the content begins, or would begin
     end_line: int = 0  # the last line that belongs to the directive
 
+    def body(self) -> nodes.document:
+        """Parses the content. A role becomes an inline node with the attribute `role`."""
+        return _parsed("\n".join(self.content), self.file)[1]
+
 
 @dataclass(frozen=True)
 class Role:

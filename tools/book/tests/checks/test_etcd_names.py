@@ -2,14 +2,16 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 import subprocess
 
 import pytest
 
 from book.checks import etcd_names
+from book.common.paths import ROOT
 from book.etcd_source import checkouts, declarations, source
-from weave.etcd import facts
+from weave.etcd import facts, releases, symptoms
 from weave.etcd.origins import Origin
 from weave.pages import rst
 
@@ -148,6 +150,29 @@ def test_two_entries_may_not_share_a_name_or_a_message(tmp_path, name, title, pr
     log = etcd_names.verify(tmp_path, [], None).log
     wanted = f"chapters/b.rst:1: the entry at chapters/a.rst:1 already has the {problem};"
     assert log.startswith(wanted) if problem else not log
+
+
+def test_an_indented_entry_is_compared_too_but_an_example_is_not(tmp_path):
+    entry = "   .. symptom:: lost\n\n      Nothing works.\n\n      :Cause: Rain.\n\n"
+    boxes = ("fold:: More", "code-block:: rst", "fold:: Even more")
+    (tmp_path / "chapters").mkdir()
+    (tmp_path / "chapters/a.rst").write_text("".join(f".. {box}\n\n{entry}" for box in boxes))
+    (error,) = symptoms.duplicates(symptoms.in_book(tmp_path))
+    assert error.startswith("chapters/a.rst:19: the entry at chapters/a.rst:3 already has the name")
+
+
+def test_an_entry_names_etcd_3_5_if_that_release_lacks_one_of_its_flags():
+    def is_absent(flag):
+        found = releases.verdicts(ROOT, "flag", flag)
+        return any(one.release == "3.5" and one.word != "yes" for one in found)
+
+    pages = [rst.read(path, ROOT) for path in ROOT.glob("chapters/*.rst")]
+    entries = [entry for page in pages for entry in page.directives if entry.name == "symptom"]
+    texts = {entry.argument: " ".join(entry.content) for entry in entries}
+    newer = [name for name in texts if any(map(is_absent, re.findall(r"--[\w-]+", texts[name])))]
+    assert newer
+    # The subject of flag-not-defined is the flags that differ between releases.
+    assert [name for name in newer if "3.5" not in texts[name]] == ["flag-not-defined"]
 
 
 def test_names_are_looked_up_in_the_source(etcd):

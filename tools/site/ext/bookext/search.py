@@ -48,6 +48,8 @@ SKIPPED_CLASSES = {
 PASSAGES = (nodes.paragraph, nodes.literal_block, nodes.row, nodes.definition_list_item)
 # The pages outside the chapters that teach Raft.
 LESSONS = ("docs/what-raft-is-for", "docs/alternatives", "docs/evening/")
+# The manual of our servers: the pages in this folder that have search terms, and two others.
+MANUAL, MANUAL_WITHOUT_TERMS = "docs/reference", ("kubernetes", "mixed-clusters")
 MAX_SUMMARY = 160  # characters of a symbol's comment
 
 
@@ -202,6 +204,9 @@ def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
         found = records(docname, app.env.titles[docname].astext(), url, doctree)
         if tasks := app.env.metadata[docname].get("tasks"):
             found[0].update(kind="manual", terms=tasks)
+        folder, _slash, name = docname.rpartition("/")
+        if folder == MANUAL and (tasks or name in MANUAL_WITHOUT_TERMS):
+            found[0].update(ours=True, label=_("this book’s servers, not etcd"))
         lines = (json.dumps(one, ensure_ascii=False, separators=(",", ":")) for one in found)
         write_if_changed(_stored(app, docname), ",\n".join(lines))
 

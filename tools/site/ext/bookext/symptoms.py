@@ -25,8 +25,6 @@ AUDIENCES = {
     "stage": N_("If you write this book’s code yourself"),
 }
 FIELDS = (N_("Cause"), N_("Remedy"))
-CODE, LINK = "\1", "\2"  # stand for a title's nodes while its text is edited
-SOURCE = re.compile(rf" ?[(（][^()（）]*{LINK}[^()（）]*[)）]")
 
 
 @dataclass(frozen=True)
@@ -81,8 +79,7 @@ class Symptom(Boxed):
         for label in labels:
             label[:] = [nodes.Text(_(label.astext()))]
         forms[0]["classes"].append("symptom-title")
-        (source,) = symptoms.parse(f"{self.block_text}\n", self.env.docname)
-        entry = Entry(name, self.env.docname, audience, source.messages)
+        entry = Entry(name, self.env.docname, audience, symptoms.messages(forms))
         box = nodes.container("", *forms, fields, classes=["symptom"], ids=[entry.anchor])
         box["symptom"] = vars(entry)
         return [box]
@@ -102,25 +99,12 @@ class SymptomRole(XRefRole):
         return " ".join(title.split()), target
 
 
-def _title(paragraph: nodes.Element) -> tuple[str, ...]:
-    """Returns a title without the parentheses that link its message to the source."""
-
-    def marked(node: nodes.Node) -> str:
-        if isinstance(node, nodes.literal):  # its own parentheses must not match SOURCE
-            return f"{CODE}{node.astext().translate({40: 3, 41: 4})}{CODE}"
-        text = node.astext() if isinstance(node, nodes.Text) else ""
-        return text + LINK * isinstance(node, nodes.reference) + "".join(map(marked, node.children))
-
-    text = SOURCE.sub("", " ".join(marked(paragraph).split())).rstrip(".。")
-    return tuple(text.translate({ord(LINK): None, 3: 40, 4: 41}).split(CODE))
-
-
 def _collect(app: Sphinx, doctree: nodes.document) -> None:
     found = app.env.metadata[app.env.docname]["symptoms"] = []
     for box in doctree.findall(nodes.container):
         if "symptom" in box:
             cause = " ".join(box.next_node(nodes.field_body).astext().split())
-            found.append(Entry(**box["symptom"] | {"title": _title(box[0]), "cause": cause}))
+            found.append(Entry(**box["symptom"] | {"title": symptoms.title(box[0]), "cause": cause}))
             hint = _("Link to this entry")
             box[0] += raw(f'<a class="headerlink" href="#{box["ids"][0]}" title="{hint}">§</a>')
 
@@ -138,7 +122,7 @@ def _resolve(app: Sphinx, env: Any, node: Any, text: nodes.Element) -> nodes.Nod
     if entry := next((entry for entry in entries(env) if entry.name == name), None):
         return entry.link(app, node["refdoc"], explicit if node["refexplicit"] else None)
     # A handout has only some of the chapters.
-    absent = next((e for e in symptoms.in_book(Path(app.srcdir)) if e.name == name), None)
+    absent = next((e for e in symptoms.in_book(Path(app.srcdir), name) if e.name == name), None)
     return absent and (explicit if node["refexplicit"] else nodes.inline("", f"“{absent.title}”"))
 
 

@@ -6,6 +6,7 @@ import sys
 from pathlib import Path
 
 import pytest
+from docutils.core import publish_doctree
 
 EXT = Path(__file__).resolve().parents[1]
 ROOT = EXT.parents[2]
@@ -13,6 +14,7 @@ sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 
 from bookext import etcd_mentions, symptoms  # noqa: E402
 from bookext.etcd_mentions import Location, Name  # noqa: E402
+from weave.etcd.symptoms import title  # noqa: E402
 
 CONF = f"""
 import sys
@@ -95,6 +97,19 @@ def test_links_and_the_list_show_the_current_titles(tmp_path):
 )
 def test_a_faulty_entry_is_reported(tmp_path, old, new, warning):
     assert warning in build(tmp_path, CHAPTER.replace(old, new))[0]
+
+
+@pytest.mark.parametrize(
+    "markup, parts",
+    [
+        ("``a(…)`` (Go) or ``b`` (`log <u>`__).", ("", "a(…)", " (Go) or ", "b", "")),
+        ("Slow (`log <u>`__, also `here <v>`__ in ``f``) (rarely)", ("Slow (rarely)",)),
+        ("See `this <u>`__ (now).", ("See this (now)",)),
+        ("慢（见 `日志 <u>`__）时。", ("慢时",)),
+    ],
+)
+def test_a_title_omits_only_the_parentheses_that_have_a_link(markup, parts):
+    assert title(publish_doctree(markup)[0]) == parts
 
 
 @pytest.mark.parametrize(

@@ -3,13 +3,11 @@
 (() => {
   "use strict";
 
+  const { fewestWords, words } = globalThis.PastedSearch;
   const MIN_PARTIAL_WORDS = 4; // of a query that is only a part of a message
-  const MIN_MESSAGE_SHARE = 0.5; // of a query's words, unless the query looks like a log line
   // The server's error in a client's log line says more than the line's "msg".
   const ERROR_FIELD = /"error": ?"([^"]*etcdserver: [^"]*)/;
-  const LOG_LINE = /[\d{"=:|]/;
 
-  const words = (text) => text.toLowerCase().match(/[a-z]+/g) ?? [];
   const spaced = (text) => ` ${words(text).join(" ")} `;
 
   /** What a query may name, the most specific spelling first. */
@@ -75,7 +73,7 @@
     /** The messages that share the most words with the query. */
     byMessage(query) {
       const [line, length] = [spaced(query), words(query).length];
-      const least = LOG_LINE.test(query) ? 2 : Math.max(2, MIN_MESSAGE_SHARE * length);
+      const least = Math.max(2, fewestWords(query));
       const shared = ({ parts }) => {
         const isPart = length >= MIN_PARTIAL_WORDS && parts.some((part) => part.includes(line));
         return wordsInLine(parts, line) || (isPart ? length - 0.5 : 0);

@@ -8,15 +8,18 @@
   const MIN_UNPREFIXED = 3; // words; Linux, too, reports "permission denied"
   const MIN_SHARE = 0.5; // of a query's words, unless the query looks like a log line
   const MAX_GIST = 24; // words
-  const LOG_LINE = /[\d{"=:|]/;
-  // A field, a time of day or a line of Go. Quotation marks in such a line ask for no phrase.
-  const PASTED = /\\?" ?:|\w ?= ?\\?"|\d:\d\d:\d\d|\.go:\d/;
+  // A field, a quotation, a prefix or a hexadecimal ID. Questions have numbers and ports too.
+  const LOG_LINE = /[{"=|]|:(?!\d+(?![\d:]))|\b(?!\d+\b)[\da-f]{12,}\b/;
+  // A field, a time of day or a stack frame. Quotation marks in such a line ask for no phrase.
+  const PASTED = /\\?" ?:|\w ?= ?\\?"|\d:\d\d:\d\d|\.go:\d+ \+0x/;
   const FIELD = /\b(msg|error)\\*"? ?[:=] ?\\*"((?:[^"\\]|\\.)*)/g;
   // These messages accompany many different faults, so any other message in a line says more.
   const GENERIC =
     /^(etcdserver )?(context (deadline|canceled)|request (timed out|stats)|retrying of)|\beof$/;
 
   const words = (text) => text.toLowerCase().match(/[a-z]+/g) ?? [];
+  /** The number of words that a message needs to be what the query is about. */
+  const fewestWords = (query) => (LOG_LINE.test(query) ? 0 : MIN_SHARE * words(query).length);
   const unescaped = (text) => text.replace(/\\+(?:[nrt]|u[\da-f]{4})|\x1b\[[\d;]*m/g, " ");
 
   /** A message's fixed parts, and each run of its clauses that is long enough to stand for it. */
@@ -85,8 +88,7 @@
      * before a generic one, etcd's before a reader's, and otherwise the last in the line is first.
      */
     find(query) {
-      const list = wordsOfLine(query);
-      const [line, least] = [list.join(" "), LOG_LINE.test(query) ? 0 : MIN_SHARE * list.length];
+      const [line, least] = [wordsOfLine(query).join(" "), fewestWords(query)];
       const found = this.forms.flatMap((form) => {
         const spans = form.size >= least && form.pattern.exec(line)?.indices.slice(1);
         return spans ? [{ ...form, spans, isGeneric: GENERIC.test(form.message) }] : [];
@@ -110,5 +112,5 @@
     }
   }
 
-  globalThis.PastedSearch = PastedSearch;
+  globalThis.PastedSearch = Object.assign(PastedSearch, { fewestWords, words });
 })();

@@ -51,6 +51,8 @@
   const MAX_PER_PAGE = 3; // sections
   const MAX_TOPIC_WORDS = 3; // a longer query is a question
   const MIN_TASK_SCORE = 8; // a question with this score is an operator's task
+  const SAME_TASK = 0.8; // of the best page's task score
+  const OUR_PROGRAMS = /\braft(etcd|kv|witness)\b|\.\/book\b/i;
   const CUTOFF = 0.04; // results below this share of the best score are dropped
   const MAX_RESULTS = 40; // of a group
   const MAX_EXACT = 5; // chapters that an exact name moves to the front
@@ -203,6 +205,13 @@
     return [isTitle ? { ...page, section: page.entry.sections[0], isTitle } : best, ...hits];
   }
 
+  /** Of two manuals with the same task, returns etcd's, unless the query names our programs. */
+  function manualFor(query, pages) {
+    const least = Math.max(MIN_TASK_SCORE, SAME_TASK * pages[0]?.task);
+    const same = pages[0]?.task ? pages.filter(({ task }) => task >= least) : [];
+    return same.find(({ entry }) => Boolean(entry.record.ours) === OUR_PROGRAMS.test(query));
+  }
+
   function described(index, { section, anchor = section.source.anchor, tokens: list, isTitle }) {
     const { heading, text } = section.source;
     const passage = text.split("\n")[index.bestPassage(section, list).line];
@@ -263,7 +272,10 @@
           ? rankSections(index.scored(variants).filter(hasQuoted), records)
           : records.map((hit) => ({ ...hit, section: hit.entry.sections[0] })).filter(hasQuoted);
         let hits = found.filter(({ score }) => score >= CUTOFF * found[0].score);
-        if (isPages) hits = this.withExactFirst(typed, withTopicFirst(records[0], hits));
+        if (isPages) {
+          hits = withTopicFirst(manualFor(query, records), withTopicFirst(records[0], hits));
+          hits = this.withExactFirst(typed, hits);
+        }
         return [group, hits.slice(0, MAX_RESULTS).map((hit) => described(index, hit))];
       });
       return Object.fromEntries(groups);
