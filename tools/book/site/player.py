@@ -7,6 +7,9 @@ _static/play/manifest.json at run time instead (see tools/site/play/js/products.
 
 `products` maps each product in the site to its download size in bytes; `book.wasm.products` lists
 the names. `on_demand` tells the page that the server builds a product on POST /__book/make/NAME.
+
+Every address of a script, in a page or in another script, ends in `?v=` and a digest of all scripts.
+A browser's cache therefore cannot mix the modules of two publications.
 """
 
 from __future__ import annotations
@@ -14,6 +17,7 @@ from __future__ import annotations
 import base64
 import json
 import os
+import posixpath
 import re
 import shutil
 from pathlib import Path
@@ -21,6 +25,7 @@ from typing import Any
 
 from book.common.paths import RECORDINGS, ROOT
 from book.exercises import model, page
+from weave.digests import digest, digest_of_files
 from weave.locks import exclusive
 
 FOLDER = Path("_static", "play")
@@ -28,6 +33,7 @@ MANIFEST = "manifest.json"
 SERVICE_WORKER = "sw.js"
 LIBRARIES = ("drawing", "judge")  # folders of tools/ that the scripts import
 LIBRARY_IMPORT = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(LIBRARIES)})/')
+SCRIPT_ADDRESS = re.compile(r'"([\w./-]+\.js)"')
 # These sources import npm packages, so only their bundles can run in a browser.
 BUNDLED = ("exercises/editor.js", "exercises/zip.js", "compiler/worker.js", "compiler/runner.js")
 RUNNER = "compiler/runner.js"
@@ -67,7 +73,9 @@ def install(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
     target = site / FOLDER
     with exclusive(root / "build" / "play" / "place.lock"):
         known = model.load_all(root / "exercises") if exercises else []
-        files: dict[str, Source] = {**_sources(root, known), **_built(root, known)}
+        query = version_query(root)
+        sources = {n: _versioned(n, text, query) for n, text in _sources(root, known).items()}
+        files: dict[str, Source] = {**sources, **_built(root, known)}
         if not exercises:
             private = ("exercises/", "listings/", "compiler/", "zip.js", *PRODUCTS["broken"])
             files = {
@@ -83,6 +91,23 @@ def install(site: Path, root: Path = ROOT, exercises: bool = True) -> None:
         _write(site / SERVICE_WORKER, (root / "tools/site/play" / SERVICE_WORKER).read_bytes())
         for name in _listing(target) - files.keys() - on_disk.keys():
             (target / name).unlink()
+
+
+def version_query(root: Path = ROOT) -> str:
+    """The end of each script's address."""
+    scripts = (text for name, text in sorted(_sources(root, []).items()) if name.endswith(".js"))
+    bundled = [root / "package-lock.json", *(root / "tools/site/play/js" / n for n in BUNDLED)]
+    return f"?v={digest(*scripts, digest_of_files(bundled, root))[:8]}"
+
+
+def _versioned(name: str, text: bytes, query: str) -> bytes:
+    """Adds `query` to each quoted address of a script below FOLDER. The service worker is above."""
+
+    def address(found: re.Match[str]) -> str:
+        target = posixpath.normpath(posixpath.join(posixpath.dirname(name), found[1]))
+        return found[0] if target.startswith("../") else f'"{found[1]}{query}"'
+
+    return SCRIPT_ADDRESS.sub(address, text.decode()).encode() if name.endswith(".js") else text
 
 
 def manifest(site: Path, on_demand: bool) -> dict[str, Any]:

@@ -165,7 +165,7 @@ export async function checkBefore({ check, open, browser, root }) {
     const bare = partial(await contentsOf(plain.page));
     await plain.close();
     const page = await browser.newPage();
-    await page.route("**/play/start.js", (route) => route.abort());
+    await page.route("**/play/start.js*", (route) => route.abort());
     await page.goto(root + PAGES["on the node"]);
     const left = partial(await contentsOf(page));
     await page.close();

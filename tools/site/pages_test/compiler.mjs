@@ -345,7 +345,7 @@ async function hasNoCompiler({ check, browser }, door) {
   const refusals = {
     "it can't be fetched": (page) => page.route("**/compiler/llvm.wasm*", (route) => route.abort()),
     "the page may not run it": (page) =>
-      page.route("**/compiler/worker.js", async (route) => {
+      page.route("**/compiler/worker.js*", async (route) => {
         const response = await route.fetch();
         await route.fulfill({
           response,

@@ -10,7 +10,7 @@ import { moves } from "./still.mjs";
 
 const RECORDED = "chapters/channels.html"; // threads
 const NODES = "chapters/what-is-committed.html"; // nodes, with logs and crashes
-const OF_THE_NODE = /\/(core\.wasm|(core|live|session|run|picture|drawn|actions)\.js)$/;
+const OF_THE_NODE = /\/(core\.wasm|(core|live|session|run|picture|drawn|actions)\.js\?.*)$/;
 
 const position = (scene) =>
   scene.locator("input[type=range]").evaluate((range) => [Number(range.value), Number(range.max)]);
@@ -113,7 +113,7 @@ async function checkRecordings({ check, open, axe, sideways, browser, root }) {
     const wrong = asked.filter((url) => OF_THE_NODE.test(url));
     return wrong.length
       ? `it asks for ${wrong[0]}`
-      : asked.some((url) => url.endsWith("recorded.js"))
+      : asked.some((url) => url.includes("/recorded.js?"))
         ? ""
         : "it does not ask for recorded.js";
   });

@@ -21,7 +21,7 @@ const asReader = (name, body) =>
     const stall = (page) =>
       page
         .context()
-        .route("**/compiler/worker.js", (route) =>
+        .route("**/compiler/worker.js*", (route) =>
           route.fulfill({ contentType: "text/javascript", body: "" }),
         );
     const options = { viewport: { width: 1366, height: 768 }, serviceWorkers: "block" };

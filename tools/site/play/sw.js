@@ -1,6 +1,6 @@
 // Reading without a network: a service worker that keeps copies of what a reader saw, and hands
-// them out when the network does not answer. With a network everything comes from there, so nothing
-// is ever old.
+// them out when the network does not answer. With a network it changes nothing, so the
+// browser's HTTP cache still applies.
 //
 // It stands at the root of the site, wherever that is, and serves what is below. A page asks for it
 // when its reader first uses a scene or an exercise (js/offline.js).

@@ -53,10 +53,26 @@ def test_a_site_without_products_has_scripts_and_recordings(root: Path) -> None:
         *("start.js", "broken/b.js", "play.css", "drawing/a.js", "exercises/ids.json"),
         *("scenes/one.json", "scenes/one.txt", "manifest.json"),
     }
-    assert files["start.js"] == b'import "./drawing/a.js";'
-    assert files["broken/b.js"] == b'import("../judge/c.js");'
+    query = player.version_query(root)
+    assert files["start.js"].decode() == f'import "./drawing/a.js{query}";'
+    assert files["broken/b.js"].decode() == f'import("../judge/c.js{query}");'
     assert (root / "site" / "sw.js").exists()
     assert player.manifest(root / "site", on_demand=True) == {"on_demand": True, "products": {}}
+
+
+@pytest.mark.parametrize(
+    "changed", ["tools/drawing/a.js", "tools/site/play/js/compiler/runner.js", "package-lock.json"]
+)
+def test_any_changed_script_gives_every_script_a_new_address(root: Path, changed: str) -> None:
+    before = placed(root)["broken/b.js"]
+    write(root, changed, text="changed")
+    assert placed(root)["broken/b.js"] != before
+
+
+def test_a_worker_gets_a_version_but_the_service_worker_keeps_its_address(root: Path) -> None:
+    write(root / "tools/site/play/js", "new/a.js", text='f("worker.js"); g("../../../sw.js");')
+    expected = f'f("worker.js{player.version_query(root)}"); g("../../../sw.js");'
+    assert placed(root)["new/a.js"].decode() == expected
 
 
 def test_a_product_is_listed_only_when_all_its_files_exist(root: Path) -> None:

@@ -136,7 +136,7 @@ def imported(script: Path) -> set[Path]:
     waiting = [script]
     while waiting:
         file = waiting.pop()
-        for name in re.findall(r'^(?:import|\}) .*"(\.[^"]+)";$', file.read_text("utf-8"), re.M):
+        for name in re.findall(r'^(?:import|\}) .*"(\.[^"?]+).*";$', file.read_text("utf-8"), re.M):
             other = (file.parent / name).resolve()
             if other not in found:
                 found.add(other)
@@ -155,8 +155,9 @@ def page(
         return
     app.add_css_file("front-page.css", priority=900)
     home = Path(app.outdir, app.config.book_english, "_static", "play").resolve()
+    query = app.config.book_script_query
     early = [
-        f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}">'
+        f'<link rel="modulepreload" href="_static/play/{path.relative_to(home).as_posix()}{query}">'
         for path in sorted(imported(home / FOLDER / "start.js"))
     ]
     early.append('<link rel="preload" href="_static/play/manifest.json" as="fetch" crossorigin>')

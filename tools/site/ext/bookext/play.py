@@ -9,8 +9,10 @@ JavaScript, the reader sees the picture.
 
 from html import escape
 from pathlib import Path
+from typing import Any
 
 from sphinx.application import Sphinx
+from sphinx.builders.html import JavaScript
 
 from book.site import player
 from weave.pages.words import N_, _
@@ -66,7 +68,19 @@ def page(app, pagename, templatename, context, doctree):
         app.add_css_file("play/broken/broken.css")
 
 
+def add_versions(app: Sphinx, name: str, template: str, context: dict[str, Any], tree: Any) -> None:
+    """Ends the address of each module of a page as the scripts' own imports do."""
+    context["script_files"] = [
+        JavaScript(script + app.config.book_script_query, script.priority, **script.attributes)
+        if script.attributes.get("type") == "module"
+        else script
+        for script in context["script_files"]
+    ]
+
+
 def setup(app):
+    app.add_config_value("book_script_query", player.version_query(), "html")
+    app.connect("html-page-context", add_versions, priority=900)  # after every add_js_file
     app.add_config_value("book_solves", True, "")  # whether exercises are solved in the pages
     app.connect("builder-inited", place)
     app.connect("html-page-context", page)

@@ -157,9 +157,9 @@ def _exercises(root: Path) -> list[model.Exercise]:
         return []
 
 
-def page(title, body, metatags, language="en", own_sheets=()):
-    """Returns the complete HTML file of a deck."""
-    players = [script for tag, script in PLAYERS.items() if tag in body]
+def page(title, body, metatags, language="en", own_sheets=(), query=""):
+    """Returns the complete HTML file of a deck. `query` ends the addresses of its modules."""
+    players = [script + query for tag, script in PLAYERS.items() if tag in body]
     styles = [*SHEETS, *((*runs.STYLES, "play/play.css") if players else ()), *SLIDE_SHEETS]
     styles += own_sheets
     classic = list(SCRIPTS)
@@ -199,7 +199,8 @@ def write(app, pagename, templatename, context, doctree, localize=lambda html, n
     title = _("{title}: slides", title=doctree.next_node(nodes.title).astext())
     summary = descriptions.description(context["body"])
     metatags = descriptions.tags(title, summary, app.config.html_title, app.config.book_url)
-    html = page(title, body, metatags, app.config.language, source.sheets)
+    query = app.config.book_script_query
+    html = page(title, body, metatags, app.config.language, source.sheets, query)
     file.write_text(localize(html, name), encoding="utf-8")
 
 

@@ -2,6 +2,10 @@
 
 import sys
 from pathlib import Path
+from types import SimpleNamespace
+from typing import Any
+
+from sphinx.builders.html import JavaScript
 
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[1])]
@@ -63,6 +67,14 @@ def test_no_extension_reads_the_compiled_products() -> None:
     sources = [*(EXT / "bookext").glob("*.py"), EXT.parents[2] / "conf.py"]
     texts = {path.name: path.read_text(encoding="utf-8") for path in sources}
     assert [(name, sign) for name in texts for sign in signs if sign in texts[name]] == []
+
+
+def test_the_modules_of_a_page_have_versioned_addresses() -> None:
+    app: Any = SimpleNamespace(config=SimpleNamespace(book_script_query="?v=1"))
+    context = {"script_files": [JavaScript("a.js"), JavaScript("b.js", type="module")]}
+    play.add_versions(app, "a", "page.html", context, None)
+    found = [(script, script.attributes) for script in context["script_files"]]
+    assert found == [("a.js", {}), ("b.js?v=1", {"type": "module"})]
 
 
 def test_only_pages_with_such_scenes_load_it() -> None:

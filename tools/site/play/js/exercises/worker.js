@@ -11,7 +11,7 @@ import { compose } from "../../../../judge/compose.js";
 let node;
 
 async function fetched() {
-  const response = await fetch(new URL("../core.wasm", import.meta.url));
+  const response = await fetch(new URL("../core.wasm", import.meta.url), { cache: "no-cache" });
   if (!response.ok) throw new Error(`core.wasm: ${response.status}`);
   return load(await response.arrayBuffer());
 }
