@@ -53,7 +53,7 @@ export class Downloads {
   /** A file that may be another tomorrow: kept for when there is no network. */
   async fresh(address) {
     try {
-      const response = await asked(address);
+      const response = await asked(address, { cache: "no-cache" });
       await this.store.put(address, response.clone());
       return await unpressed(response);
     } catch (error) {
@@ -66,24 +66,23 @@ export class Downloads {
   /**
    * The compiler, compiled. A browser keeps its own machine code of it, which saves seconds on the
    * next visit, but only if the module comes straight from its address, and was not asked for again
-   * meanwhile: even the answer that nothing changed makes it compile anew. So it is fetched twice,
-   * once to be counted and kept, then from the browser's own cache, however old it is there;
-   * another version has another address.
+   * meanwhile: even the answer that nothing changed makes it compile anew. So it is downloaded
+   * once, and then read from the HTTP cache, however old it is there; another version has another
+   * address. That cache may drop or refuse so large a file, and then our own copy is compiled.
    */
   async module(address, heard) {
     const kept = await this.store.match(address);
+    let bytes;
     if (!kept) {
       const response = counted(await asked(address), heard);
-      await this.store.put(address, response);
-      // Nothing is kept here; but now it was counted.
-      if (!response.bodyUsed) await response.arrayBuffer();
+      await this.store.put(address, response.clone());
+      bytes = await response.arrayBuffer();
     }
     try {
-      return await WebAssembly.compileStreaming(asked(address, { cache: "force-cache" }));
-    } catch (error) {
-      const mine = await this.store.match(address);
-      if (!mine) throw error;
-      return WebAssembly.compile(await mine.arrayBuffer());
+      const cached = await asked(address, { cache: "only-if-cached", mode: "same-origin" });
+      return await WebAssembly.compileStreaming(cached);
+    } catch {
+      return WebAssembly.compile(bytes ?? (await kept.arrayBuffer()));
     }
   }
 }
