@@ -45,7 +45,7 @@ jobs:
         uses: actions/upload-artifact@v7
         with: { name: packages, path: build/packages }
       - uses: actions/upload-pages-artifact@v5
-        with: { path: build/site }
+        with: { path: build/site, retention-days: 30 } # as long as a failed job can be rerun
 
   long-checks:
     name: ${{ matrix.name }}
