@@ -295,6 +295,10 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
   );
 
   await check("exercises: what another tab has written is not lost", () => twoTabs(open));
+  await check("exercises: another copy's answer survives an edit", () => otherCopy(open));
+  await check("exercises: full storage is still reported after a file is opened", () =>
+    fullStorage(open),
+  );
 
   await check("exercises: accessible with verdicts, light and dark, wide and narrow", async () => {
     const opened = await open(COMPOSE.page);
@@ -351,6 +355,39 @@ async function twoTabs(open) {
     first.complaints,
     unless(back === "an hour of work\n", `what the other tab wrote is ${back}`),
   );
+}
+
+/** Another copy of the book on this host has saved an answer under a path that this copy lacks. */
+async function otherCopy(open) {
+  const { page, complaints, close } = await open(PREDICT.page);
+  const files = { "moved.txt": "an hour of work\n" };
+  const [key, id] = ["raft-step-by-step", "talking-to-a-cluster/one-beat"];
+  const stored = JSON.stringify({ exercises: { [id]: { files } } });
+  await page.evaluate((item) => localStorage.setItem(...item), [key, stored]);
+  await page.reload();
+  for (const text of ["x", "xy"]) await hands({ page }, PREDICT).write(text);
+  const { exercises } = JSON.parse(await page.evaluate((name) => localStorage.getItem(name), key));
+  await close();
+  const others = JSON.stringify(exercises[id].others);
+  return wrong(complaints, unless(others === JSON.stringify([files]), `kept are ${others}`));
+}
+
+async function fullStorage(open) {
+  const { page, complaints, close } = await open(PREDICT.page);
+  const it = hands({ page }, PREDICT);
+  await page.evaluate(() => {
+    Storage.prototype.setItem = () => {
+      throw new DOMException("", "QuotaExceededError");
+    };
+  });
+  await it.write("mine\n");
+  const chooser = page.waitForEvent("filechooser");
+  await it.article.getByRole("button", { name: "Open a file" }).click();
+  await (await chooser).setFiles({ name: "a.txt", mimeType: "", buffer: Buffer.from("a") });
+  await it.article.getByText("Opened a.txt").waitFor();
+  const notice = await it.article.locator(".ex-notice").innerText();
+  await close();
+  return wrong(complaints, unless(notice.includes("cannot store"), "there is no warning"));
 }
 
 /** Saves and opens files, in two browsers. */

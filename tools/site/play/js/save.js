@@ -33,3 +33,13 @@ export async function copy(text) {
     return false;
   }
 }
+
+let hasAsked = false;
+
+/** Asks the browser not to delete the site's storage. Firefox would open a dialog, so it is not asked. */
+export function askToPersist() {
+  const { storage, userAgent } = globalThis.navigator ?? {};
+  if (hasAsked || !storage?.persist || userAgent.includes("Firefox/")) return;
+  hasAsked = true;
+  storage.persist().catch(() => {});
+}

@@ -62,10 +62,12 @@ export class Card {
 
   note(changes) {
     const { files } = changes;
-    const { base } = this.exercise;
+    const { base, files: starter, moved } = this.exercise;
+    if (files)
+      changes = { ...changes, others: this.marks.withForeign(changes.others, starter, moved) };
     if (files && this.isStarter(files)) changes = { ...changes, files: undefined };
     else if (files && base && !this.begun) changes = { ...changes, base };
-    this.isUnsaved = !this.marks.note(changes);
+    this.marks.note(changes);
     if (files) this.seen = files;
     this.show();
   }

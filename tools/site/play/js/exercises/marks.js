@@ -4,7 +4,8 @@
 // the page. A step of the tutorial also has a `base`: see tools/judge/carry.js.
 
 import { _ } from "../../../../drawing/language.js";
-import { answersIn } from "./migration.js";
+import { askToPersist } from "../save.js";
+import { answersIn, isForeign } from "./migration.js";
 
 const KEY = "raft-step-by-step";
 const unkept = new Map(); // by storage: entries for which it has no room
@@ -40,6 +41,21 @@ export class Marks {
       ...(Array.isArray(others) ? others : []).flatMap((each) => answersIn(each, starter, moved)),
       ...answersIn(files, starter, moved).slice(1),
     ];
+  }
+
+  /** Whether the browser has refused to store the entry. */
+  get isUnsaved() {
+    return this.id in (unkept.get(this.storage) ?? {});
+  }
+
+  /**
+   * Returns `others` with the stored texts that this page cannot show. All copies of the book on
+   * one host share the storage, and their files may have different paths.
+   */
+  withForeign(others, starter, moved) {
+    const { files, others: stored } = this.entry;
+    const foreign = [stored, files].flat().filter((one) => isForeign(one, starter, moved));
+    return [...new Map([...foreign, ...others].map((one) => [JSON.stringify(one), one])).values()];
   }
 
   note(changes) {
@@ -84,6 +100,7 @@ export function keep(entries, storage = storageOf(globalThis)) {
     if (!stored(storage)) setAside(storage);
     storage.setItem(KEY, JSON.stringify({ exercises }));
     unkept.delete(storage);
+    askToPersist();
     return true;
   } catch {
     unkept.set(storage, { ...unkept.get(storage), ...entries }); // full, or forbidden

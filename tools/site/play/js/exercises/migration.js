@@ -9,6 +9,12 @@ export const withNewIncludes = (text, moved = {}) =>
     return now ? start + now.slice("code/".length) : line;
   });
 
+/** Whether `answersIn` omits a text of `files`, as it may if another copy of the book saved them. */
+export const isForeign = (files, starter, moved = {}) =>
+  files instanceof Object &&
+  (!answersIn(files, starter, moved).length ||
+    Object.keys(files).some((path) => !(path in starter || moved[path] in starter)));
+
 /**
  * Returns the answers in the stored `files`, each with the paths of `starter` in their order. The
  * list is empty if a file is missing. It has a second answer if the reader has written different

@@ -51,10 +51,14 @@ export class Panel {
         button(_("Got it"), () => this.notice.replaceChildren(), { class: "ex-quiet" }),
       );
     card.wrote(this.editor.files);
-    if (card.isUnsaved)
-      this.#notify(_("This browser cannot store your text. Press “Download” before you leave."));
+    this.#warnIfUnsaved();
     this.back.hidden = !card.others.length;
     this.onChange?.();
+  }
+
+  #warnIfUnsaved() {
+    if (this.card.marks.isUnsaved)
+      this.#notify(_("This browser cannot store your text. Press “Download” before you leave."));
   }
 
   #notify(words, ...buttons) {
@@ -191,6 +195,7 @@ export class Panel {
   #tell(verdict, files) {
     const { passed, at, diagnostics = [] } = verdict;
     this.card.tried(passed);
+    this.#warnIfUnsaved();
     const untouched = this.card.isStarter(files)
       ? joinSentences(_("You have not changed the starter yet."), translated(this.exercise.why))
       : "";
@@ -242,6 +247,7 @@ export class Panel {
     this.lead.hidden = true;
     this.back.hidden = !this.card.others.length;
     this.notice.replaceChildren();
+    this.#warnIfUnsaved();
     this.onChange?.();
   }
 
@@ -256,7 +262,10 @@ export class Panel {
     const { files, shown } = this.editor;
     try {
       const { name, bytes } = await chosen(".txt,.cpp,.hpp,text/*");
-      const words = _("Opened {name}. Your previous text is saved.", { name });
+      const words = joinSentences(
+        _("Opened {name}.", { name }),
+        !this.card.isStarter(files) && _("Press “Restore my text” to undo this."),
+      );
       const text = withNewIncludes(textOf(name, bytes), this.exercise.moved);
       this.replace({ ...files, [shown]: text }, words);
     } catch (error) {

@@ -10,7 +10,7 @@ import { entriesOf, filesOf, isWork, joined } from "./work.js";
 
 const NAME = "raft-work.zip";
 const WORDS = _(
-  "Your answers for all chapters are stored only in this browser. The zip file is your backup, and also moves them to another browser or to the terminal.",
+  "Your answers for all chapters are stored only in this browser, which may delete them without warning. The zip file is your backup, and also moves them to another browser or to the terminal.",
 );
 
 /** Loads the zip library on first use. */

@@ -205,7 +205,9 @@ export class Bench {
 
   #describeVariant() {
     const outdated = listed(this.edits.outdated.map(shortName));
-    if (outdated)
+    if (this.edits.isUnsaved)
+      this.#notify(_("This browser cannot store your edits, so a reload will discard them."));
+    else if (outdated)
       this.#notify(
         _("The book has changed {outdated} since you edited it. Reset shows the new text.", {
           outdated,
@@ -236,8 +238,8 @@ export class Bench {
 
   #changed() {
     const { shown, files } = this.editor;
-    if (this.edits.save(shown, files[shown])) this.#describeVariant();
-    else this.#notify(_("This browser cannot store your edits, so a reload will discard them."));
+    this.edits.save(shown, files[shown]);
+    this.#describeVariant();
     this.#update();
   }
 

@@ -6,6 +6,8 @@
 // made, with "#2" for the test's second bug, or "attempt:NAME". `base` is a hash of the text that
 // the reader started from.
 
+import { askToPersist } from "../save.js";
+
 const FORMAT = 1;
 export const OWN = "own";
 
@@ -37,7 +39,11 @@ export class Edits {
     );
   }
 
-  /** Returns false if the text is kept only until the page is closed. */
+  /** Whether an edit is kept only until the page is closed. */
+  get isUnsaved() {
+    return Object.keys(this.originals).some((path) => unsaved.get(this.prefix + path));
+  }
+
   save(path, text) {
     const [key, original] = [this.prefix + path, this.originals[path]];
     const base = this.#read(path)?.base ?? hash(original);
@@ -46,10 +52,9 @@ export class Edits {
       if (value) localStorage.setItem(key, value);
       else localStorage.removeItem(key);
       unsaved.delete(key);
-      return true;
+      askToPersist();
     } catch {
       unsaved.set(key, value);
-      return false;
     }
   }
 

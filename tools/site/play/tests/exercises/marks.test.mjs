@@ -105,3 +105,27 @@ test("with texts at the old and the new path, neither answer is lost", () => {
   const untouched = marksWith({ files: { [OLD]: ANSWER, ...STARTER } });
   assert.deepEqual(untouched.filesLike(STARTER, MOVED), { [NEW]: MIGRATED });
 });
+
+test("texts that this copy of the book cannot show stay among the others, once", () => {
+  const [unknown, longer] = [{ "code/later.cpp": "a" }, { [NEW]: "b", "code/more.cpp": "c" }];
+  const marks = marksWith({ files: unknown, others: [longer, { [OLD]: "known" }, null] });
+  assert.deepEqual(marks.withForeign([unknown, STARTER], STARTER, MOVED), [
+    longer,
+    unknown,
+    STARTER,
+  ]);
+});
+
+test("persistent storage is requested once, and never where that opens a dialog", (t) => {
+  const persist = t.mock.fn(async () => true);
+  for (const [userAgent, requests] of [
+    ["Gecko/20100101 Firefox/140.0", 0],
+    ["Version/18.0 Safari/605.1.15", 1],
+    ["Version/18.0 Safari/605.1.15", 1],
+  ]) {
+    const value = { userAgent, storage: { persist } };
+    Object.defineProperty(globalThis, "navigator", { value, configurable: true });
+    new Marks(ID, storage()).note({ files: STARTER });
+    assert.equal(persist.mock.callCount(), requests);
+  }
+});
