@@ -308,6 +308,12 @@ TEST_F(Repair, SendsEveryOtherMessageOnRecvc) {
     ASSERT_EQ(peer.outcome(), "nil")
         << "The call must return once the event loop has the message.";
   }
+  const Caller local([n = node] { return n->campaign(csp::background()); });
+  ASSERT_TRUE(hasSender(doors.recvc))
+      << "The MsgHup of campaign is not a proposal either, so it must take recvc.";
+  doors.recvc.recv();
+  EXPECT_EQ(local.outcome(), "nil")
+      << "campaign must return once the event loop has the message.";
 }
 
 TEST_F(Repair, GivesTheWaitOnRecvcBothExits) {

@@ -224,7 +224,7 @@ struct Example : Transfer {
   }
 };
 
-TEST_F(Example, JustStop) {
+TEST_F(Example, JustStop) {  // shows harm
   stop(1);
   const double gap = awaitLeader();
   EXPECT_EQ(gap, 17) << "Node 2 must wait for its randomized election timeout.";
@@ -326,6 +326,14 @@ TEST_F(Repair, StartsARealElectionAtOnce) {
   EXPECT_EQ(standing(3), "candidate in term 2")
       << "Node 3 must start a real election at once, without a pre-election.";
   EXPECT_EQ(sent(MsgVote), 2) << "Node 3 must request the votes of both other nodes.";
+}
+
+TEST_F(Repair, SkipsThePreElectionWithoutCheckQuorum) {
+  nodes.erase(3);
+  add({.id = 3, .preVote = true}, {1, 2, 3}, std::vector<raft::Term>(10, 1));
+  deliver({.type = MsgTimeoutNow, .to = 3, .from = 1, .term = 1});
+  EXPECT_EQ(standing(3), "candidate in term 2")
+      << "Node 3 must skip the pre-election in any case, even if CheckQuorum is off.";
 }
 
 TEST_F(Repair, BypassesTheLeaseWithoutPreVote) {

@@ -433,7 +433,7 @@ TEST_F(Repair, AnnouncesWhatIsCommittedAndMatches) {
   EXPECT_EQ(heartbeatTo(2).commit, 0)
       << "Nothing in node 2's log is known to match, so it must commit nothing.";
   deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 4, .index = 5});
-  EXPECT_EQ(heartbeatTo(2).commit, 5)
+  ASSERT_EQ(heartbeatTo(2).commit, 5)
       << "A follower that has acknowledged 5 must commit up to 5, whatever is in flight.";
   EXPECT_TRUE(of(2).canBumpCommit(6)) << "sentCommit must note the index that was sent.";
 }

@@ -552,5 +552,19 @@ TEST_F(Repair, AcceptsOnlyTheReportsOfTheCurrentTerm) {
       << "The report of the last write must release the entries 12 and 13.";
 }
 
+TEST_F(Repair, StampsTheReportOfASnapshotAlone) {
+  start({1, 2, 3}, 2);
+  node1().delaysReports = true;
+  const auto snapshot = std::make_shared<raftpb::Snapshot>(*diskOf(2).snapshot());
+  snapshot->metadata.index = 20;
+  cluster.deliver({.type = MsgSnap, .to = 1, .from = 2, .term = 2, .snapshot = snapshot});
+  ASSERT_EQ(node1().reports.size(), 1)
+      << "A snapshot without entries needs a report too.";
+  EXPECT_TRUE(node1().reports[0].snapshot)
+      << "The report must name the written snapshot.";
+  EXPECT_EQ(node1().reports[0].term, 2)
+      << "Each report must carry the node's term, even a report of a snapshot alone.";
+}
+
 }  // namespace
 }  // namespace story
