@@ -112,7 +112,7 @@ TEST(Example, Overwrite) {
   EXPECT_EQ(during.size(), 8U) << "each of the three sectors can be old or new";
 }
 
-TEST(Example, FailedSync) {
+TEST(Example, FailedSync) {  // shows harm
   MemoryDisk disk = withOldFile();
   {
     const fs::FilePtr file = *disk.open("state");

@@ -209,7 +209,7 @@ class Example : public testing::Test {
 
 // The mistake is a witness whose election timer never fires, so this run expects the
 // harm.
-TEST_F(Example, NeverLead) {
+TEST_F(Example, NeverLead) {  // shows harm
   loseNodeThree();
   sayLogs();
   EXPECT_EQ(elect(1'000'000), raft::kNone);
@@ -230,7 +230,7 @@ TEST_F(Example, KeepTheLog) {
 }
 
 // The mistake is in the configuration, so this run expects the harm.
-TEST_F(Example, CompactTheLog) {
+TEST_F(Example, CompactTheLog) {  // shows harm
   witnessLimits_ = {};
   ASSERT_EQ(catchUp(), 3'000U);
   const double end = received_->metadata.index;

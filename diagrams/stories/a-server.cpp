@@ -368,7 +368,7 @@ TEST_F(Example, BusyLeader) {
 }
 
 // The mistake is the caller's, so this run expects the harm.
-TEST_F(Example, WaitForIndex) {
+TEST_F(Example, WaitForIndex) {  // shows harm
   start();
   proposeInPartition();
   server::Applier& applier = up_[1].driver->applier();

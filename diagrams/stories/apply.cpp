@@ -212,7 +212,7 @@ TEST(Example, Halfway) {
   EXPECT_EQ(keys(state), "door=open lock=mine") << "The retry must execute both puts.";
 }
 
-TEST(Example, SkipReads) {
+TEST(Example, SkipReads) {  // shows harm
   for (int member = 1; member <= 3; ++member) {
     State state = withFreeLock();
     const auto result = naiveTxn(state, takeLockAndRead(), member == 1);

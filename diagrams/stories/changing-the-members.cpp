@@ -201,7 +201,7 @@ struct Example : ChangingTheMembers {
   }
 };
 
-TEST_F(Example, MistypedVoter) {
+TEST_F(Example, MistypedVoter) {  // shows harm
   mistype(ConfChangeAddNode);
   EXPECT_EQ(committed(1), 12) << "two of four voters must not commit an entry";
   EXPECT_EQ(voters(1), "(1 2 3 4)") << "node 4 must remain a voter";

@@ -92,7 +92,7 @@ class Example : public Drivers<Colour> {
 };
 
 // The mistake is the starting process's, so this run expects the harm.
-TEST_F(Example, NoObjection) {
+TEST_F(Example, NoObjection) {  // shows harm
   askAfterPowerCut();
   found(3);
   passTicks(50);

@@ -270,12 +270,12 @@ TEST(Example, SecondCompaction) {
   EXPECT_FALSE(store.isCompacting());
   const bool isLeft = (*store.bucket().lowerBound({{4}})).first.revision.main == 4;
   say("the record of revision 4 is ", isLeft ? "still there" : "gone");
-  EXPECT_FALSE(isLeft);
+  EXPECT_FALSE(isLeft) << "The second compaction must remove the record of revision 4.";
   EXPECT_FALSE(hasMore);
   EXPECT_EQ(store.size(), 1200);
 }
 
-TEST(Example, Order) {
+TEST(Example, Order) {  // shows harm
   Store store = filledStore();
   store.deleteRange({"t"});
   EXPECT_EQ(store.put("a1002", "new"), 2501);

@@ -181,7 +181,7 @@ void expectRefusal(const std::string& name, const Files& files) {
   EXPECT_EQ(outcome, kRefusal) << "a member must not start without acknowledged entries";
 }
 
-TEST(Example, WithoutChecks) {
+TEST(Example, WithoutChecks) {  // shows harm
   for (const auto& [name, files] :
        {std::pair("A", logA()), {"B", logB()}, {"C", logC()}}) {
     MemoryDisk disk = diskWith(files);

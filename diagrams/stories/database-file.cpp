@@ -87,7 +87,7 @@ MemoryFile committedFile(bool hasTree, std::size_t metaBytes) {
   return file;
 }
 
-TEST(Example, Commit) {
+TEST(Example, Commit) {  // shows harm
   const char* const names[] = {
       "neither:   ", "tree page: ", "meta page: ", "both:      "};
   for (int written = 0; written < 4; ++written) {
@@ -166,7 +166,7 @@ void flipBit(fs::File& file) {
   EXPECT_FALSE(file.write(at, "rad"));
 }
 
-TEST(Example, FlippedBit) {
+TEST(Example, FlippedBit) {  // shows harm
   MemoryFile file = fileOf(databaseAfter(2));
   flipBit(file);
   say("loaded: ", describe(file));

@@ -94,7 +94,7 @@ struct Example : testing::Test {
   }
 };
 
-TEST_F(Example, InOrder) {
+TEST_F(Example, InOrder) {  // shows harm
   const auto numbers = encodeOnNewNode(rejection);
   read = decodeOnOldNode(numbers);
   say("node 2 sends: ", verdict(rejection), ", hint ", rejection.rejectHint);

@@ -157,7 +157,7 @@ struct Example : testing::Test {
   }
 };
 
-TEST_F(Example, CheckFirst) {
+TEST_F(Example, CheckFirst) {  // shows harm
   clientLeaves(checkThenSend);
   runUntil(10);
   report("STILL BLOCKED");

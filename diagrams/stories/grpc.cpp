@@ -325,7 +325,7 @@ TEST_F(Example, LargeRange) {
   EXPECT_TRUE(hasPut) << "a large response must not delay small calls";
 }
 
-TEST_F(Example, FiveReservations) {
+TEST_F(Example, FiveReservations) {  // shows harm
   handle_ = reserveAndAnswer;
   Client bob = connect();
   const int started = request(bob, kRange, 5);
@@ -349,7 +349,7 @@ TEST_F(Example, PostponedRanges) {
   EXPECT_EQ(inMiB(reservedBytes), 60U) << "a sent response must free its reservation";
 }
 
-TEST_F(Example, WatchesAsShortCalls) {
+TEST_F(Example, WatchesAsShortCalls) {  // shows harm
   totals_->kindOf = [](std::string_view) { return grpc::CallKind::Short; };
   EXPECT_FALSE(putStartsAfterWatches()) << "1,000 short calls are in progress";
 }

@@ -49,7 +49,7 @@ bool migrate(const auto& rule) {
 }
 
 // A run that has a wrong rule of its own expects the harm.
-TEST(Example, CountEveryMember) {
+TEST(Example, CountEveryMember) {  // shows harm
   EXPECT_FALSE(migrate(server::naiveClusterVersion));
 }
 
@@ -79,7 +79,7 @@ Index installAndRestart(const backend::Database& file) {
   return index;
 }
 
-TEST(Example, StoreIndex) {
+TEST(Example, StoreIndex) {  // shows harm
   EXPECT_EQ(installAndRestart(fileOfStore()), 100U);
 }
 
@@ -116,7 +116,7 @@ std::int64_t handOverLease(const lease::test::Leader& r4) {
   return end;
 }
 
-TEST(Example, WithCheckpoints) {
+TEST(Example, WithCheckpoints) {  // shows harm
   lease::test::Leader r4;
   leadFor300Seconds(r4);
   EXPECT_EQ(handOverLease(r4), 330);
@@ -189,7 +189,7 @@ struct Members {
   apply::State r5 = snapshot(), r6 = snapshot(), e7 = snapshot();
 };
 
-TEST(Example, JustPropose) {
+TEST(Example, JustPropose) {  // shows harm
   Members m;
   const base::Error error = apply::applyRequest(m.r5, transaction()).refusal;
   apply::applyRequest(m.r6, transaction());
@@ -201,7 +201,7 @@ TEST(Example, JustPropose) {
   EXPECT_EQ(valueIn(m.e7), "2");
 }
 
-TEST(Example, Imitate) {
+TEST(Example, Imitate) {  // shows harm
   Members m;
   imitate(m.r5, transaction(), kBesideEtcd);
   imitate(m.r6, transaction(), kBesideEtcd);
@@ -268,7 +268,7 @@ std::string applyWhenFull(const pb::TxnRequest& txn, const char* clusterVersion,
 }
 
 // A store that keeps no cluster version follows the rule of the earlier stages.
-TEST(Example, OverlookedPut) {
+TEST(Example, OverlookedPut) {  // shows harm
   EXPECT_EQ(applyWhenFull(kNestedPut, "", {k34, 23}, "nested put"), "12");
 }
 

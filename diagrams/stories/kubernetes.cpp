@@ -76,7 +76,7 @@ class Example : public testing::Test {
   WatchCache cache_{pods_};
 };
 
-TEST_F(Example, LostUpdate) {
+TEST_F(Example, LostUpdate) {  // shows harm
   start();
   say("B reads ", wordsOf(*pods_.get("web")));
   bindBeforeRequest(2);

@@ -128,7 +128,12 @@ struct Members : lease::Trio {
     const bool isEarly = !hasLock(id) && now < promised;
     say(seconds(now), ": the lock is ", hasLock(id) ? "Ada's" : "free",
         isEarly ? text(", ", seconds(promised - now), " EARLY") : "");
-    EXPECT_EQ(isEarly, expectsHarm);
+    if (expectsHarm) {
+      EXPECT_TRUE(isEarly) << "Counting from the grant must free the lock too early.";
+    } else {
+      EXPECT_FALSE(isEarly)
+          << "The lock must stay Ada's for as long as she was promised.";
+    }
   }
 
   /// Runs the leader's round every 100 ms until it revokes the lease, and returns when.
@@ -258,7 +263,7 @@ TEST(Story, Leases) {
 }
 
 /// Plays a rule that our server does not have: the new leader counts from the grant.
-TEST(Example, CountFromGrant) {
+TEST(Example, CountFromGrant) {  // shows harm
   Members members;
   members.expectsHarm = true;
   members.keepAlive(1, 6'000);

@@ -181,14 +181,14 @@ TEST(Story, Locks) {
       .draw("two-holders", rows, {.legend = {{.text = "deleted key", .look = "absent"}}});
 }
 
-TEST(Example, TrustTheDeletion) {
+TEST(Example, TrustTheDeletion) {  // shows harm
   Queue queue(Rule::PredecessorDeleted);
   queue.expire(queue.bob);
   queue.wake(queue.cyd);
   EXPECT_TRUE(queue.ada.holds && queue.cyd.holds);
 }
 
-TEST(Example, NoOlderKey) {
+TEST(Example, NoOlderKey) {  // shows harm
   Queue queue(Rule::NoOlderKey);
   std::vector<Row> rows;
   expireThenUnlock(queue, rows);
@@ -202,7 +202,7 @@ TEST(Example, OwnKeyToo) {
   EXPECT_TRUE(!queue.bob.holds && queue.cyd.holds);
 }
 
-TEST(Example, AlwaysDelete) {
+TEST(Example, AlwaysDelete) {  // shows harm
   Queue queue;
   retryThenCleanUp(queue, false);
   EXPECT_TRUE(queue.bob.holds && queue.cyd.holds);

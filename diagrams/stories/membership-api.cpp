@@ -108,11 +108,11 @@ TEST_F(Example, CrashLoop) {
 }
 
 // The first two rules are mistakes, so their runs expect the harm.
-TEST_F(Example, PromoteAtOnce) {
+TEST_F(Example, PromoteAtOnce) {  // shows harm
   EXPECT_EQ(promoteWhen([](Index learner, Index) { return learner > 0; }), 4);
 }
 
-TEST_F(Example, PromoteWhenEqual) {
+TEST_F(Example, PromoteWhenEqual) {  // shows harm
   promoteWhen([](Index learner, Index leader) { return learner == leader; });
   EXPECT_FALSE(isPromoted());
 }

@@ -29,7 +29,7 @@ std::optional<Score> printScore(const std::string& label,
   return score;
 }
 
-TEST(Example, WrongQuorum) {
+TEST(Example, WrongQuorum) {  // shows harm
   for (const RuleTest& test : tests("AB")) {
     MutantSwitch wrongQuorum(1);
     const Index result = commitSchema(test.input, wrongQuorum);

@@ -369,7 +369,7 @@ TEST_F(Example, LateResponse) {
   drawLateResponse();
 }
 
-TEST_F(Example, HastyFollower) {
+TEST_F(Example, HastyFollower) {  // shows harm
   serve = &Store::applyThenReply;
   writeBlueWithoutNode3();
   ask(3, "a");

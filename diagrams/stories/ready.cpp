@@ -350,7 +350,7 @@ struct Example : OneReady {
   }
 };
 
-TEST_F(Example, FieldOrder) {
+TEST_F(Example, FieldOrder) {  // shows harm
   cutBetweenWrites(&Example::processInFieldOrder);
   ASSERT_DEATH(node(2).restart(), "the commit index that was saved lies in the log");
   say("node 2 aborts when it restarts");

@@ -71,7 +71,7 @@ class Example : public Drivers<Colour> {
 
 // Client 2 waits for client 1's request. The mistake is the caller's, so this run expects
 // the harm.
-TEST_F(Example, SharedRequest) {
+TEST_F(Example, SharedRequest) {  // shows harm
   lags_ = true;
   std::vector<int> sharing{1};
   say("client 1 starts a read");
@@ -134,7 +134,7 @@ TEST_F(Example, BusyApplication) {
 
 // Equal start times make the IDs repeat, like a counter that always starts at 1. The
 // mistake is the caller's, so this run expects the harm.
-TEST_F(Example, SameIds) {
+TEST_F(Example, SameIds) {  // shows harm
   read(1);
   lags_ = true;
   writeBlue();

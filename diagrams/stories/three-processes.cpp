@@ -352,7 +352,7 @@ TEST_F(Example, Timeout) {
 }
 
 // The mistake is the client's, so this run expects the harm.
-TEST_F(Example, Retry) {
+TEST_F(Example, Retry) {  // shows harm
   EXPECT_EQ(playTimeout(true), "blue");
 }
 

@@ -73,7 +73,7 @@ TEST(Diagrams, ThreeMembers) {
                      {.legend = {{.text = "applied", .look = "filled"}}});
 }
 
-TEST(Example, SlowHash) {
+TEST(Example, SlowHash) {  // shows harm
   Member member(30);
   member.token = "kQzX.31";
   const std::string checked = member.hash();
@@ -112,7 +112,7 @@ bool survivesSnapshot(Rule rule) {
   return third.accepts();
 }
 
-TEST(Example, DeleteAtChange) {
+TEST(Example, DeleteAtChange) {  // shows harm
   EXPECT_TRUE(survivesSnapshot(Rule::DeleteAtChange));
 }
 

@@ -358,7 +358,7 @@ TEST_F(Example, LaggingMember) {
   EXPECT_EQ(results_["Bob"], "Ada (revision 2)") << "a get must see an acknowledged put";
 }
 
-TEST_F(Example, ReadAndRetry) {
+TEST_F(Example, ReadAndRetry) {  // shows harm
   EXPECT_EQ(retryAfterARead(put("Ada")), "Ada (revision 4)");
 }
 
@@ -374,7 +374,7 @@ TEST_F(Example, RetryThatReads) {
   retryTooLate(putOrReadOwner, "OK, compare failed, owner is Ada");
 }
 
-TEST_F(Example, SlowDiskWithoutConfirmer) {
+TEST_F(Example, SlowDiskWithoutConfirmer) {  // shows harm
   usesConfirmer_ = false;
   EXPECT_FALSE(getDuringFsync());
 }
@@ -424,7 +424,7 @@ TEST_F(Example, LateAcknowledgement) {
   EXPECT_FALSE(results_.contains("Bob")) << "a get must not miss an acknowledged put";
 }
 
-TEST_F(Example, HungDisk) {
+TEST_F(Example, HungDisk) {  // shows harm
   EXPECT_EQ(hangDisk(false), 1U);
 }
 

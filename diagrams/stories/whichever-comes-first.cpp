@@ -121,7 +121,7 @@ TEST(Opening, APlainReceiveIgnoresTheOtherChannel) {
 }
 
 // A select with a default case does what one round of the polling select does.
-TEST_F(Example, Polling) {
+TEST_F(Example, Polling) {  // shows harm
   int rounds = 0, sent = 0, received = 0;
   for (; rounds < 10000; ++rounds) {
     select(send(recvc, "MsgApp", [&] { ++sent; }), otherwise([] {}));

@@ -7,17 +7,21 @@ import re
 import shutil
 from collections.abc import Collection
 from dataclasses import replace
+from itertools import zip_longest
 from pathlib import Path
 
 from book.common import process, saved, terminal
-from book.common.paths import BUILD, shown
+from book.common.paths import BUILD, ROOT, shown
 from book.common.refusal import Refusal
 from book.scenes import story_program
 from weave.locks import exclusive
-from weave.pages import attempts
+from weave.pages import attempts, stories
 from weave.trees.history import History
 
 MAX_LINES = 200  # of one run, because a reader's code may print without end
+PLACE = re.compile(r"(.+?\.[ch]pp):(\d+): ")
+# A line that the story has added to a failed check, unlike GoogleTest's lines about the values.
+SENTENCE = re.compile(r"^(?!Expected|Value of:|The difference)\w\S*(?: \S+){3,}$", re.MULTILINE)
 
 
 def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) -> bool:
@@ -56,7 +60,9 @@ def play(chapter: str, run: str | None, attempt: str | None, tree: Path | None) 
             if not run:
                 terminal.line(f"\n{name}:", "bold")
             results.append(_located(story_program.play(where, tests[name], attempt), where, edited))
-            _print(results[-1], with_result=not attempt and (bool(tree) or not results[-1].passed))
+            _print(results[-1].lines)
+            if not attempt and (tree or not results[-1].passed):
+                _print_verdict(results[-1], slug, name)
     return bool(attempt) or all(result.passed for result in results)
 
 
@@ -90,13 +96,41 @@ def _located(
     return result
 
 
-def _print(result: story_program.Played, with_result: bool) -> None:
-    lines = result.lines
+def _print(lines: list[str]) -> None:
     if len(lines) > MAX_LINES:
         lines = [*lines[: MAX_LINES - 1], f"… {len(lines) - MAX_LINES} more lines", lines[-1]]
     for line in lines:
         terminal.line(saved.printable(line))
-    if with_result and result.passed:
-        terminal.good("This run ends as it should.")
-    elif with_result:
-        terminal.bad("\n".join(["This run goes wrong.", *result.failures[:1]]))
+
+
+def _print_verdict(result: story_program.Played, slug: str, run: str) -> None:
+    is_harmful = stories.shows_harm(ROOT, slug, run)
+    about_harm = "This run plays a mistake on purpose, and is meant to show the harm"
+    if result.passed:
+        terminal.good(f"{about_harm}. It does." if is_harmful else "This run ends as it should.")
+        return
+    lines = [f"{about_harm}, but ends differently." if is_harmful else "This run goes wrong."]
+    if result.failures:
+        lines += _explained(result.failures[0], result.lines, stories.output(ROOT, slug, run, ""))
+    terminal.bad("\n".join(map(saved.printable, lines)))
+
+
+def _explained(failure: str, printed: list[str], recorded: list[str]) -> list[str]:
+    """Explains a failed check by its sentence and by the first difference from the book's output.
+    Only if there is neither, the reader gets the check's expressions and values."""
+    place = PLACE.match(failure)
+    message = failure[place.end() if place else 0 :].partition("Google Test trace:")[0]
+    lines = SENTENCE.findall(message)[:1]
+    for yours, books in zip_longest(printed, recorded, fillvalue="(nothing more)"):
+        if yours != books:
+            lines += ["The output first differs from the book's here:"]
+            lines += [f"  your code:   {yours.strip()}", f"  book's code: {books.strip()}"]
+            break
+    if not lines:
+        lines = ["The output is the book's, but a value that the run does not print is wrong:"]
+        lines += [f"  {line}" for line in message.splitlines()]
+    if place:
+        is_story = place[1].startswith(stories.FOLDER)
+        path = shown(ROOT / place[1]) if is_story else place[1]
+        lines.append(f"The check that failed is at {path}:{place[2]}.")
+    return lines

@@ -113,10 +113,10 @@ def build(
     # After another module has included <iomanip>, the core's `quoted` would mean `std::quoted`.
     together.sort(key=lambda name: not name.startswith(("code/base/", "code/raft/")))
     files["stage.cpp"] = "".join(f'#include "{name}"\n' for name in together)
-    files["test.cpp"] = f'#line 1 "{source.name}"\n{story or source.read_text(encoding="utf-8")}'
+    files["test.cpp"] = _with_path(source, story)
     files["code/executed.hpp"] = PRELUDE
     for shared in (SOURCES / "story.cpp", *SOURCES.glob("*.hpp")):
-        files[shared.name] = shared.read_text(encoding="utf-8")
+        files[shared.name] = _with_path(shared)
     for name, text in files.items():
         write_if_changed(where / name, text)
 
@@ -137,6 +137,11 @@ def build(
     used = (LIBRARIES[name] for name in LIBRARIES if any(name in text for text in files.values()))
     link = ["-Wl,--gc-sections", *" ".join(used).split(), "-lgtest", "-pthread", "-no-pie"]
     run(compiler, *(f"{unit}.o" for unit in units), *link, "-o", "story")
+
+
+def _with_path(source: Path, text: str = "") -> str:
+    """Makes messages cite a story's file by its path, because a reader's file may have its name."""
+    return f'#line 1 "{FOLDER}/{source.name}"\n{text or source.read_text(encoding="utf-8")}'
 
 
 def play(where: Path, tests: str, attempt: str = "") -> Played:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import re
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -11,6 +12,7 @@ from weave.errors import WeaveError, did_you_mean
 
 FOLDER = "diagrams/stories"
 REWRITE = "run ./book test --only story-{slug} --rewrite"
+HARMFUL_RUN = re.compile(r"^TEST(?:_F)?\(Example, (\w+)\) \{ +// shows harm$", re.MULTILINE)
 
 
 @dataclass(frozen=True)
@@ -40,6 +42,13 @@ def record_name(name: str, attempt: str) -> str:
 def output(root: Path, slug: str, run: str, attempt: str) -> list[str]:
     """Returns what a run of the example prints, with an attempt or with the real code."""
     return list(_record(root, slug, "outputs", record_name(run, attempt))["lines"])
+
+
+def shows_harm(root: Path, slug: str, run: str) -> bool:
+    """Whether a run plays a mistake of its own, and so expects harm even with correct code."""
+    source = root / FOLDER / f"{slug}.cpp"
+    tests = HARMFUL_RUN.findall(source.read_text(encoding="utf-8")) if source.exists() else []
+    return run.replace("-", "") in map(str.lower, tests)
 
 
 def _record(root: Path, slug: str, kind: str, name: str) -> dict[str, Any]:

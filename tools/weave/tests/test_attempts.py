@@ -115,6 +115,11 @@ def test_a_version_has_its_own_label_and_output_and_no_number(tree):
     assert html.count("--tree") == 1
 
 
+def test_the_note_about_a_tree_is_not_below_a_run_that_shows_harm(tree):
+    tree.write("diagrams/stories/first.cpp", "TEST(Example, One) {  // shows harm\n}\n")
+    assert "--tree" not in page(tree)
+
+
 def test_a_handout_withholds_the_versions_of_a_withheld_function(tree):
     html = page(tree, WITHHELD, GROWING, GROWING_PAGE)
     assert "x-version" not in html and html.count("is withheld") == 3

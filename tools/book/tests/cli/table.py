@@ -147,7 +147,7 @@ AUTHOR = (
     Row(
         "sed -i 's/if (conflict != 0)/if (last > lastIndex())/' mine/code/raft/log.cpp && "
         "./book example log late-message --tree mine",
-        "must replace the conflicting entries",
+        r"must replace the conflicting entries(.*\n)+.* at \S*diagrams/stories/log\.cpp:\d+",
         status=1,
     ),
     Row(
