@@ -7,7 +7,7 @@ const MAX_TABLE_CELLS = 4e6; // larger texts are compared as a whole
 export const squeezed = (code) => code.replace(/\s+/g, "");
 
 /** Returns the edits {from, to, lines} that turn the lines `before` into the lines `after`. */
-function editsOf(before, after) {
+export function editsOf(before, after) {
   const [a, b] = [before.map(squeezed), after.map(squeezed)];
   if (a.join("") === b.join("")) return [];
   if (a.length * b.length > MAX_TABLE_CELLS) return [{ from: 0, to: a.length, lines: after }];

@@ -271,7 +271,8 @@ def _after_step(exercise: Exercise) -> None:
     if later := steps.all_steps()[exercise.step :]:
         terminal.line(f"Next: ./book start {later[0].id}   ({later[0].title})")
         return
-    terminal.line(f"You have written Raft: {shown(exercise.workspace / steps.SOURCE)}", "bold")
+    if progress.state(exercise) != "shown":
+        terminal.line(f"You have written Raft: {shown(exercise.workspace / steps.SOURCE)}", "bold")
     terminal.line(f"Next: Break it. Run ./book read, and open the page {steps.ONWARD}.html")
 
 

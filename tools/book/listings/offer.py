@@ -22,6 +22,7 @@ import json
 import re
 from collections import Counter
 from collections.abc import Sequence
+from dataclasses import replace
 from functools import cache
 from pathlib import Path
 from typing import Any
@@ -141,6 +142,7 @@ def as_bug(attempt: attempts.Attempt) -> dict[str, Any]:
         "repair": {
             "required": attempt.required,
             "runs": [name for name in attempt.tried if "." not in name],
+            "lines": replace(attempt, body=attempt.repair).lines,
         },
         "variant": f"attempt:{attempt.name}",
     }

@@ -188,6 +188,7 @@ await check("the last step ends with the cluster, the file and one way onward", 
   const links = page.locator(".bench-next, .next-page");
   const targets = new Set(await links.evaluateAll((found) => found.map(({ href }) => href)));
   return all(
+    lacks(await it.part("h4.bench-title").innerText(), "The book's solution passes"),
     width < 0.85 * viewport.width && `the cluster is ${width} px wide`,
     lacks(await readFile(await download.path(), "utf8"), await saved("exactly-once")),
     [...targets].join() !== `${root}docs/break-it.html` && `the page leads to ${[...targets]}`,

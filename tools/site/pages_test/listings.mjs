@@ -129,6 +129,9 @@ export async function checkListings({ check, axe, browser, root }) {
     await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
     assert.match(await it.run(), /ran and passed\..*empty-message ends as it should/s);
     assert.equal(await it.part(".listing-example mark").count(), 0);
+    await it.part("summary").getByText("Compare with the book's repair").click();
+    assert.match(await it.result(), /Compare with the book's repair.*RaftLog::maybeAppend/s);
+    assert.equal(await it.part("summary.ex-bad").count(), 0);
     const keys = await page.evaluate(() => Object.keys(localStorage));
     assert.deepEqual(
       keys.filter((key) => key.includes("listings/log/")),
@@ -160,9 +163,22 @@ export async function checkListings({ check, axe, browser, root }) {
     assert.doesNotMatch(await it.run(), /Repair|Example/);
   });
 
+  await step("a wrong line is marked even if the book's run prints it later", async () => {
+    await page.goto(`${root}chapters/apply.html`);
+    await repair("one-pass");
+    await it.result();
+    const marked = await it.part(".listing-example[open] pre").first().locator("mark");
+    assert.deepEqual(await marked.allTextContents(), [
+      "  keys: door=open lock=mine",
+      "A retries: the lock is not free",
+    ]);
+  });
+
   await step("at 390 px, removing the result channel's buffer blocks the loop", async () => {
     await resize(page, 390, 800);
     await page.goto(`${root}chapters/front-door.html`);
+    const loop = page.locator("pre", { hasText: "void eventLoop(" }).first();
+    assert.ok(await loop.evaluate((pre) => pre.scrollWidth <= 390), "eventLoop is clipped");
     await it.edit("Error Node::stepWithWaitOption");
     await it.replace('make(1, "result")', 'make(0, "result")');
     assert.match(await it.run(), /the event loop blocks forever/);

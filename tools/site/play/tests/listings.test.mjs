@@ -25,7 +25,10 @@ async function run(tests, options = {}, manifest = {}) {
       return tests[name].call?.(null, env) ?? tests[name];
     },
   };
-  const pack = { manifest: { scripts: [], omitted: [], tooLong: [], ...manifest }, files };
+  const pack = {
+    manifest: { scripts: [], omitted: [], tooLong: [], storyTests: [], ...manifest },
+    files,
+  };
   const built = { said: "", programs: [{}] };
   return { ...(await runTests(pack, built, { start: () => program, ...options })), started };
 }
@@ -83,6 +86,14 @@ test("a failure with a sentence comes first, and a repeated check is shown once"
     ...["✗ S.Bare", "  `ok` is false; it should be true", "    seed 1", "    a.cpp:1"],
     "✗ S.Same",
   ]);
+});
+
+test("a repair is told only the first rule that it breaks in a test", async () => {
+  const tests = { A: failsWith(check(2, RULE), check(3, "this is only a consequence")) };
+  const repair = { required: ["S.A"], runs: [] };
+  const told = async (options) => (await run(tests, options, { examples: {} })).lines.join();
+  assert.match(await told({}), /durable.*consequence/);
+  assert.match(await told({ repair }), /durable(?!.*consequence)/);
 });
 
 test("a matcher's description is not mistaken for the test's sentence", async () => {
@@ -238,6 +249,7 @@ test("editing a deliberate bug leaves the reader's own edit alone", () => {
 test("an edit that the browser refuses to store lasts as long as the page", () => {
   globalThis.localStorage.setItem = () => assert.fail("the storage is full");
   const edits = new Edits("storage", OWN, { "a.cpp": "a" });
-  assert.equal(edits.save("a.cpp", "b"), false);
+  edits.save("a.cpp", "b");
+  assert.equal(edits.isUnsaved, true);
   assert.deepEqual(edits.changed, { "a.cpp": "b" });
 });

@@ -41,18 +41,19 @@ export function nextLink({ tutorial, step }) {
 }
 
 /** Returns what surrounds the cluster after the last step. `text` is the file that passed. */
-export function ending(exercise, text, cluster) {
+export function ending(exercise, text, cluster, isBooks) {
   const file = withoutMarkers(text);
+  const title = isBooks ? _("The book's solution passes") : _("You have written Raft");
   const summary = _(
-    "Your {count} lines elect a leader, replicate a log and survive crashes. Every node below runs them: write a value, crash the leader, and read the value back.",
+    "These {count} lines elect a leader, replicate a log and survive crashes. Every node below runs them: write a value, crash the leader, and read the value back.",
     { count: file.trimEnd().split("\n").length },
   );
   const around = _(
-    "Before you go, scroll down for three things that your Raft does badly. Your editor is above.",
+    "Before you go, scroll down for three things that this Raft does badly. Your editor is above.",
   );
   const save = button(_("Download your {file}", { file: SOURCE }), () => download(SOURCE, file));
   return [
-    make("h4", { class: "bench-title", tabindex: "-1" }, _("You have written Raft")),
+    make("h4", { class: "bench-title", tabindex: "-1" }, title),
     make("p", {}, summary),
     cluster,
     make("div", { class: "ex-does" }, save, nextLink(exercise)),

@@ -2,7 +2,7 @@
 // to the run that failed or to the live cluster, so that the editor keeps its full height.
 
 import { _, joinSentences } from "../../../../drawing/language.js";
-import { CONFLICT } from "../../../../judge/merge.js";
+import { CONFLICT, squeezed } from "../../../../judge/merge.js";
 import { Unbalanced, solved } from "../../../../judge/steps.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
@@ -129,8 +129,12 @@ export class Workbench {
     else {
       this.#shown = new LiveCluster(program, step);
       const { element } = this.#shown;
+      const isBooks =
+        this.card.marks.entry.state === "shown" || squeezed(text) === squeezed(step.solution);
       this.side.replaceChildren(
-        ...(isEnding ? ending(this.exercise, text, element) : this.#passed(element)),
+        ...(isEnding
+          ? ending(this.exercise, text, element, isBooks)
+          : this.#passed(element, isBooks)),
       );
     }
     const reveal = () => {
@@ -145,11 +149,12 @@ export class Workbench {
     reveal();
   }
 
-  #passed(cluster) {
+  #passed(cluster, isBooks) {
+    const title = isBooks ? _("The book's solution passes") : _("Your code runs this cluster");
     const isDurable = this.exercise.step.features.includes("persistence");
     const forgets = _("In this step, a restarted node has forgotten everything.");
     return [
-      make("p", { class: "bench-title ex-good" }, `✓ ${_("Your code runs this cluster")}`),
+      make("p", { class: "bench-title ex-good" }, `✓ ${title}`),
       cluster,
       make("p", { class: "ex-small" }, isDurable ? "" : forgets),
       make("div", { class: "ex-does" }, nextLink(this.exercise)),

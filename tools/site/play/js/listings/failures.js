@@ -82,8 +82,11 @@ function checkOf(text) {
 
 const explains = ({ sentence, isMinor }) => sentence && !isMinor;
 
-/** A loop repeats a check, so each place counts once. A check with a sentence comes first. */
-function checksOf({ how, message, failures = [], death }) {
+/**
+ * A loop repeats a check, so each place counts once. A check with a sentence comes first. A repair
+ * gets only one check, because a later sentence may blame a line that is right.
+ */
+function checksOf({ how, message, failures = [], death, isOfRepair }) {
   if (death) return { checks: [death], first: death };
   const hasEnding = how !== "failed" || !failures.length;
   const byPlace = new Map();
@@ -94,7 +97,7 @@ function checksOf({ how, message, failures = [], death }) {
   const best = all.find(explains) ?? all.find(({ sentence }) => sentence) ?? all[0];
   // After an explained failure, a bare one is usually just its consequence.
   const useful = all.filter(({ sentence }, at) => sentence || at === 0 || !best.sentence);
-  const chosen = [...new Set([best, ...useful])].slice(0, CHECKS_PER_TEST);
+  const chosen = [...new Set([best, ...useful])].slice(0, isOfRepair ? 1 : CHECKS_PER_TEST);
   return { checks: [...new Set([...chosen, ...(hasEnding ? all.slice(-1) : [])])], first: all[0] };
 }
 

@@ -1,9 +1,11 @@
 // The runs of a chapter's example, played with the reader's repair of an attempt.
 //
-// A `repair` is {required, runs}: the runs and tests that must pass, and the runs to play. The
-// pack's `examples` have the {test, expected} of each run that a page can play.
+// A `repair` is {required, runs, lines}: the runs and tests that must pass, the runs to play, and
+// the book's repair. The pack's `examples` have the {test, expected} of each run that a page can
+// play.
 
 import { _ } from "../../../../drawing/language.js";
+import { editsOf } from "../../../../judge/merge.js";
 import { make } from "../dom.js";
 
 // See tools/book/wasm/listings/story_output.hpp.
@@ -33,22 +35,20 @@ export function playedRuns(pack, { required, runs }, tests) {
   });
 }
 
-/** Returns one side of a comparison, in which the lines that the other side lacks are marked. */
+/** Returns one side of a comparison, in which the lines that a diff would replace are marked. */
 function column(title, lines, others) {
-  const unmatched = [...others];
-  const row = (line) => {
-    const at = unmatched.indexOf(line);
-    if (at >= 0) unmatched.splice(at, 1);
-    return make(at < 0 ? "mark" : "span", {}, line || "\n");
-  };
+  const edits = editsOf(lines, others);
+  const row = (line, at) =>
+    make(edits.some(({ from, to }) => from <= at && at < to) ? "mark" : "span", {}, line || "\n");
   return make("div", {}, make("b", {}, title), make("pre", {}, ...lines.map(row)));
 }
 
 function heading({ run, isRequired, how }) {
-  if (how === "passed") return _("The run {run} ends as it should", { run });
+  const summary = (look, words) => make("summary", { class: look }, words);
+  if (how === "passed") return summary("ex-good", _("The run {run} ends as it should", { run }));
   return isRequired
-    ? _("The run {run} goes wrong", { run })
-    : _("The run {run} goes wrong, but this repair need not pass it yet", { run });
+    ? summary("ex-bad", _("The run {run} goes wrong", { run }))
+    : summary(null, _("The run {run} goes wrong, but this repair need not pass it yet", { run }));
 }
 
 /** Returns an element for each run of a result. Only the most relevant run is open. */
@@ -59,7 +59,7 @@ export function runsShown({ runs = [], passed }, { slug, stage }, file) {
     make(
       "details",
       { class: "listing-example", open: one === open },
-      make("summary", {}, heading(one)),
+      heading(one),
       make(
         "div",
         {},

@@ -61,6 +61,13 @@ export class ResultNotes {
     const edited = Object.keys(files).filter((path) => files[path] !== edits.originals[path]);
     // The chapter's explanation holds only for the bug as the chapter shows it.
     if (result.isCaught && !edited.length) this.#explain(bugBox);
+    if (result.passed && bug?.repair) {
+      const offer = _(
+        "The tests passed, but they can miss a mistake. Compare with the book's repair",
+      );
+      this.#above.append(fold(offer, bug.repair.lines.join("\n")));
+      this.#above.lastChild.className = "listing-example";
+    }
     this.#above.append(...runsShown(result, this.chapter, bug?.file));
     if (result.trace) this.#play(result.trace);
     if (result.leading) this.#describeTest(result.leading);

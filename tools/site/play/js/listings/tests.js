@@ -72,6 +72,7 @@ export async function runTests(pack, built, options) {
         .map((test) => ({
           ...test,
           isOfBug: declaredName(test.name) === first,
+          isOfRepair: Boolean(repair),
           declared: pack.manifest.tests?.[declaredName(test.name)],
         })),
     );
