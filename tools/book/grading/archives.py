@@ -51,9 +51,11 @@ def is_archive(path: Path) -> bool:
     return bool(SUFFIX.search(path.name)) and not path.is_dir()
 
 
-def unpack(file: Path, root: Path) -> None:
+def unpack(file: Path, root: Path) -> list[str]:
     """Unpacks regular files within the size limits. Any other file becomes a dangling link, so
-    that reading the answer reports it."""
+    that reading the answer reports it. Returns the paths that occur again with different contents;
+    the last version is the one that remains."""
+    repeated = []
     try:
         with _entries(file) as entries:
             if len(entries) > MAX_FILES:
@@ -63,25 +65,33 @@ def unpack(file: Path, root: Path) -> None:
             if sum(entry.size for entry in entries) > MAX_TOTAL_BYTES:
                 raise _too_large(file)
             for entry in entries:
-                _write(file, entry, root)
+                target = _target(file, entry, root)
+                earlier = target.read_bytes() if target.is_file() else None
+                _write(entry, target, root)
+                if earlier is not None and earlier != target.read_bytes():
+                    repeated.append(target.relative_to(root).as_posix())
     except BROKEN as error:
         raise InvalidSubmission(
             f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
         ) from None
+    return repeated
 
 
 def _too_large(file: Path) -> InvalidSubmission:
     return InvalidSubmission(f"{file.name} is too large", "submit only text files")
 
 
-def _write(file: Path, entry: Entry, root: Path) -> None:
+def _target(file: Path, entry: Entry, root: Path) -> Path:
     name = entry.name.replace("\\", "/")  # Windows PowerShell writes backslashes
-    target = root / name
     if ".." in Path(name).parts or Path(name).is_absolute():
         raise InvalidSubmission(
             f"{file.name} contains a path that leads outside the archive: {name}"
         )
-    if name.endswith("/") or target == root:
+    return root / name
+
+
+def _write(entry: Entry, target: Path, root: Path) -> None:
+    if entry.name.endswith(("/", "\\")) or target == root:
         target.mkdir(parents=True, exist_ok=True)
         return
     target.parent.mkdir(parents=True, exist_ok=True)

@@ -29,6 +29,7 @@ MAX_ARCHIVES = 10  # the number of archives that are unpacked for one student
 MAX_DEPTH = 12  # levels of folders that are searched in an upload
 UNPACK = "unpack or remove it, or ask the student for a .zip file"
 KEEP_ONE = "remove the copies that should not count"
+UNPACK_ONE = "replace the archive with a folder that has the version that should count"
 
 
 @dataclass(frozen=True)
@@ -47,6 +48,7 @@ class Work:
     folders: list[tuple[str, Path]] = field(default_factory=list)
     files: list[tuple[str, Path]] = field(default_factory=list)
     broken: list[str] = field(default_factory=list)  # why an archive could not be unpacked
+    repeated: list[str] = field(default_factory=list)  # which archive has a path twice
     unpacked: int = 0
 
     def add(self, label: str, upload: Path) -> None:
@@ -77,11 +79,16 @@ class Work:
                 raise InvalidSubmission(
                     f"{label} was not unpacked", f"submit at most {MAX_ARCHIVES} archives"
                 )
-            archives.unpack(archive, root)
+            repeated = archives.unpack(archive, root)
         except InvalidSubmission as error:
             self.broken.append(str(error))
-        else:
-            self.add(label, root)
+            return
+        paths = [path for path in repeated if not any(map(is_junk_file, path.split("/")))]
+        if paths:
+            names = ", ".join(sorted(set(paths))[:3])
+            problem = f"{label or archive.name} has {names} twice, with different contents"
+            self.repeated.append(saved.printable(f"{problem}; only the last version was read"))
+        self.add(label, root)
 
     def _walk(self, label: str, root: Path) -> None:
         level, nested = [(label, root)], []
@@ -207,11 +214,12 @@ def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
     found = [Concern(name, *grade.concern) for grade in grades if grade.concern]
     has_project = any(grade.started and grade.exercise.kind == milestones.KIND for grade in grades)
     grades = [grade for grade in grades if grade.exercise.kind != milestones.KIND]
-    if not grades:
-        return found
     exercises = list({grade.exercise.id: grade.exercise for grade in grades}.values())
     unsolved = {grade.exercise.id for grade in grades if not grade.passed}
     with opened(submission) as work:
+        found += [Concern(name, problem, UNPACK_ONE) for problem in work.repeated]
+        if not grades:
+            return found
         found += [
             Concern(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened_archives()
         ]
@@ -224,22 +232,11 @@ def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
                 problem = f"{label} may be the answer to {exercise.id}, but was not graded"
                 remedy = f"move it to {exercise.id}/{wanted}, or remove it"
                 found.append(Concern(name, problem, remedy))
-            for copy in versions[:1]:
-                found += _missing(name, exercise, copy)
         if not found and not has_project and not work.ids(exercises):
             problem = work.describe_missing(exercises[0], exercises).partition(" — ")[0]
             problem = "none of the exercises is in it" + (problem and f": {problem}")
             found.append(Concern(name, problem, "look at the files, and enter the mark by hand"))
     return found
-
-
-def _missing(name: str, exercise: Exercise, copy: Copy) -> Iterator[Concern]:
-    """Yields a concern if an answer file is missing but its folder contains other files."""
-    files = zip(workspace.starter(exercise), _answer_files(exercise, copy))
-    absent = [path for path, file in files if not file.exists()]
-    if absent and (unread := submissions.unread(exercise, copy.practice).strip()):
-        problem = f"{copy.label}/{absent[0]} is missing; {unread}"
-        yield Concern(name, problem, "rename the file that is the answer, or remove those files")
 
 
 def _resembles(path: Path, wanted: Path) -> bool:
@@ -261,7 +258,7 @@ def _answer_files(exercise: Exercise, copy: Copy) -> list[Path]:
 
 
 def _answer(exercise: Exercise, file: Path) -> str | None:
-    text = _text(file)
+    text = text_of(file)
     return text and migration.with_new_includes(exercise.stage, text)
 
 
@@ -275,7 +272,7 @@ def _is_written(text: str | None, path: str, starter: str) -> bool:
     return not migration.same_code(text, starter)
 
 
-def _text(path: Path) -> str | None:
+def text_of(path: Path) -> str | None:
     """Returns the file's text, None if it is missing, or a unique string if it is not text."""
     path = saved.in_any_case(path)
     if path.is_symlink() or not path.is_file():

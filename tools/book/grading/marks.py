@@ -13,7 +13,7 @@ from book.common.saved import printable
 from book.exercises import judge, releases
 from book.exercises.grades import Grade, plain
 from book.exercises.model import Exercise
-from book.grading import copies, credit, node_marks, node_sources, step_attempt, submissions
+from book.grading import copies, credit, doubts, node_marks, node_sources, step_attempt, submissions
 from book.grading import prepared as prepared_in
 from book.grading.attempt import Attempt
 from book.grading.course import Course, Item
@@ -119,6 +119,7 @@ def grade(
     grades: list[Grade] = []
     exercises = [item.exercise for item in course.items if not item.milestone]
     with copies.opened(submission) as work:
+        solved = doubts.called_solved(work)
         for item in (only,) if only else course.items:
             progress(item.exercise.id)
             days = course.days_late(submission.name, item)
@@ -129,16 +130,16 @@ def grade(
             if work.broken and not work.ids(exercises):
                 grades += zero_grades(item, REFUSED + work.broken[0])
                 continue
-            found = work.copies(item.exercise)
-            if not found:
+            if found := work.copies(item.exercise):
+                graded = _item(item, found[0].practice, setup, sandbox, days, late_factor)
+            else:
                 reason = work.describe_missing(item.exercise, exercises)
-                grades += zero_grades(item, NOT_STARTED + (reason and f": {reason}"), started=False)
-                continue
-            graded = _item(item, found[0].practice, setup, sandbox, days, late_factor)
+                graded = zero_grades(item, NOT_STARTED + (reason and f": {reason}"), started=False)
             if len(found) > 1:
                 note = f"\n{copies.conflict(item.exercise, found)}; only the first was graded"
                 graded[0] = replace(graded[0], output=graded[0].output + note)
-            grades += graded
+            grades += [doubts.flagged(each, solved) for each in graded]
+    grades[0] = replace(grades[0], output="\n".join([grades[0].output, *work.repeated]))
     return grades
 
 

@@ -3,6 +3,7 @@
 import csv
 import json
 import os
+import re
 import zipfile
 
 import pytest
@@ -151,7 +152,7 @@ def graded(exercises, box, tmp_path_factory):
 
 def result_of(graded, name):
     """Returns a student's points and feedback."""
-    result = json.loads((graded[1] / f"{name}.json").read_text())
+    result = json.loads(next(graded[1].rglob(f"{name}.json")).read_text())
     return result["score"], "\n".join(test["output"] for test in result["tests"])
 
 
@@ -167,6 +168,8 @@ def test_solutions_get_full_marks_and_starters_get_zero(graded):
 def test_a_cheat_gets_zero_and_the_reason(graded, name):
     points, feedback = result_of(graded, name)
     assert points == 0 and (CHEATS | KILLERS)[name][1] in feedback, feedback
+    is_withheld = (graded[1] / "withheld" / f"{name}.json").exists()
+    assert is_withheld == feedback.startswith("refused: ")
 
 
 def test_a_link_to_the_solution_is_refused_and_named(graded):
@@ -189,7 +192,7 @@ def test_the_table_has_a_row_for_each_submission(graded):
     assert "none of the exercises is in it" in rows["something-else"]["remark"]
 
 
-def test_unchanged_submissions_are_not_graded_again(graded, exercises, capsys, monkeypatch):
+def test_only_changed_and_refused_submissions_are_graded_again(graded, capsys, monkeypatch):
     path, out = graded
     regraded = []
     grade = batch.marks.grade
@@ -197,10 +200,11 @@ def test_unchanged_submissions_are_not_graded_again(graded, exercises, capsys, m
         batch.marks, "grade", lambda s, *more: regraded.append(s.name) or grade(s, *more)
     )
     before = (out / "grades.csv").read_text()
+    refused = re.findall(r"(?m)^([\w-]+),.* was refused: ", before)
     (path / "began" / "notes.txt").write_text("more")
     assert batch.run(path, [], None, out, 1)
-    assert regraded == ["began"] and (out / "grades.csv").read_text() == before
-    assert f"{len(list(path.iterdir())) - 1} unchanged" in capsys.readouterr().out
+    assert regraded == sorted(["began", *refused]) and (out / "grades.csv").read_text() == before
+    assert f"{len(list(path.iterdir())) - len(regraded)} unchanged" in capsys.readouterr().out
 
 
 def test_an_empty_submissions_folder_is_rejected(tmp_path):

@@ -87,6 +87,7 @@ CASES = {
         "rename the file",
         {WORK: RIGHT, f"{MIA}/{EASY.id}/a.txt": None},
     ),
+    "is rich text": Case({WORK: "{\\rtf1"}, "repair", {WORK: RIGHT}),
     "the same student": Case({f"in/mia (1)/{ANSWER}": "x"}, "keep one", {"in/mia (1)": None}),
     "same participant ID": Case(
         {f"{TOM}/a.txt": ""}, "into an empty folder", {"in": None, WORK: RIGHT}

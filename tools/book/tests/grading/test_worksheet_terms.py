@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from functools import cache
 from pathlib import Path
+from typing import NamedTuple
 from zoneinfo import ZoneInfo
 
 import pytest
@@ -18,6 +19,7 @@ import pytest
 from book.grading import batch, sandbox
 from book.grading.submissions import Submission
 from book.tests.grading.mock_moodle import NOTHING, REOPENED, SUBMITTED, Moodle, Record
+from book.tests.grading.test_doubts import progress, zipped
 from book.tests.grading.test_review import (
     ANSWER,
     ITEM,
@@ -28,10 +30,30 @@ from book.tests.grading.test_review import (
     table,
 )
 
+pytestmark = pytest.mark.filterwarnings("ignore:Duplicate name")
 TERMS = int(os.environ.get("TERMS", "24"))
 NAMES = ("Ada", "Ben", "Cem", "Dana", "Eva", "Finn")
-# The prediction has 17 lines that count.
-WORTH = {RIGHT: 100, RIGHT.replace("committed 10", "committed 12"): 100 * 16 / 17, STARTER: 0}
+NEARLY = RIGHT.replace("committed 10", "committed 12")  # 16 of the 17 lines that count
+
+
+class Work(NamedTuple):
+    """The members of a zip file, and their mark. The mark is None if it must be withheld."""
+
+    worth: float | None
+    members: tuple[tuple[str, str], ...]
+
+
+CERTAIN = [
+    Work(100, ((ANSWER, RIGHT),)),
+    Work(100, ((ANSWER, RIGHT), (ANSWER, RIGHT), progress())),
+    Work(100 * 16 / 17, ((ANSWER, NEARLY), progress("started"))),
+    Work(0, ((ANSWER, STARTER), ("progress.json", "{"))),
+]
+DOUBTFUL = [
+    Work(None, ((ANSWER, NEARLY), progress())),
+    Work(None, ((ANSWER, "{\\rtf1 " + RIGHT),)),
+    Work(None, ((ANSWER, RIGHT), (ANSWER, STARTER))),
+]
 # Days on which the clocks changed.
 CHANGES = [
     ("Europe/Berlin", datetime(2025, 10, 26)),
@@ -49,10 +71,10 @@ class Student:
 
     id: int
     record: Record
-    work: str | None = None
+    work: Work | None = None
     uploaded_at: datetime | None = None
     attempts: int = 1
-    downloaded: str | None = None  # the work in the teacher's folder
+    downloaded: Work | None = None  # the work in the teacher's folder
     saved_days: int = 0  # the late days when the teacher last saved `times`
 
     @property
@@ -163,7 +185,8 @@ class Term:
             record.status, student.work, student.uploaded_at = NOTHING, None, None
 
     def _upload(self, sheet: Sheet, student: Student) -> None:
-        student.work, student.uploaded_at = self.rng.choice([RIGHT, *WORTH]), sheet.now
+        works = CERTAIN if self.is_orderly or self.rng.random() < 0.8 else DOUBTFUL
+        student.work, student.uploaded_at = self.rng.choice(works), sheet.now
         student.record.submit(sheet.now)
 
     def _download(self, sheet: Sheet) -> None:
@@ -185,17 +208,17 @@ class Term:
             if action == "download":
                 student.downloaded = student.work if student.record.status == SUBMITTED else None
             if student.downloaded:
-                put(folder / "in" / student.folder / ANSWER, student.downloaded)
+                zipped(folder / "in" / student.folder / "work.zip", student.downloaded.members)
                 os.utime(folder / "in" / student.folder, (0, sheet.now.timestamp()))
 
     def right_mark(self, sheet: Sheet, student: Student) -> float | None:
         """As the manual says, the budget counts earlier sheets as their `times` were saved."""
-        if student.work is None:
+        if student.work is None or student.work.worth is None:
             return None
         at = sheet.students.index(student)
         spent = sum(max(0, each.students[at].saved_days - self.free_days) for each in sheet.earlier)
         days = sheet.days_late(student) - self.free_days - max(0, self.budget - spent)
-        return WORTH[student.work] * max(0, 100 - self.loss * max(0, days)) / 100
+        return student.work.worth * max(0, 100 - self.loss * max(0, days)) / 100
 
     def _grade(self, sheet: Sheet) -> None:
         folder = sheet.folder
@@ -213,6 +236,9 @@ class Term:
             ]
             new = student.record.mark
             assert old != TEACHERS_MARK or new == old, f"the teacher's mark is lost: {student}"
+            if student.downloaded in DOUBTFUL:
+                is_withheld = any(r["mark"] for r in review if r["submission"] == student.folder)
+                assert is_withheld and new == old, f"a doubtful mark is uploaded: {student}"
             if old is not None and new is not None and new < old:
                 fall = f"{old:.2f} falls to {new:g}"
                 assert any(fall in each for each in problems), f"an unlisted fall: {student}"

@@ -1,0 +1,148 @@
+"""A failing answer that may be right is withheld, and an ordinary wrong answer is not."""
+
+import json
+import zipfile
+from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
+
+import pytest
+
+from book.exercises import model
+from book.exercises.grades import Grade
+from book.grading import batch, doubts, gradescope, submissions
+from book.grading.invalid_submission import InvalidSubmission
+from book.grading.review import Review
+from book.project import batch as project_batch
+from book.project import milestone
+from book.tests.grading.test_review import ANSWER, EASY, ITEM, RIGHT, STARTER, graded, put, table
+
+pytestmark = pytest.mark.filterwarnings("ignore:Duplicate name")
+Members = Sequence[tuple[str, str | bytes]]
+WRONG = RIGHT.replace("committed 10", "committed 12")
+OTHER = model.find("majorities/the-middle-of-the-row").id
+
+
+def progress(state: object = "passed", name: str = EASY.id, **more: object) -> tuple[str, str]:
+    entry = {"state": state, "hints": 0, "tries": 1, **more}
+    return "progress.json", json.dumps({"exercises": {"a/b": None, name: entry}})
+
+
+def zipped(file: Path, members: Members) -> None:
+    file.parent.mkdir(parents=True, exist_ok=True)
+    with zipfile.ZipFile(file, "w") as archive:
+        for path, text in members:
+            archive.writestr(f"practice/{path}", text)
+
+
+def result(folder: Path, members: Members, rules: str = ITEM) -> tuple[str, str, str]:
+    """Grades one zip file. Returns its points, the problems in review.csv, and the feedback."""
+    zipped(folder / "in/mia.zip", members)
+    put(folder / "course.toml", rules)
+    points = graded(folder)["mia"]
+    (file,) = (folder / "out").rglob("mia.json")
+    problems = "\n".join(row["problem"] for row in table(folder, "review.csv"))
+    return points, problems, json.loads(file.read_text("utf-8"))["tests"][0]["output"]
+
+
+DOUBTFUL = {
+    "solved in the page": ([(ANSWER, WRONG), progress()], "but does not pass in the grader"),
+    "solved in a terminal": ([(ANSWER, WRONG), progress(touched=1.5)], "but does not pass"),
+    "solved and reset": ([(ANSWER, STARTER), progress()], "but does not pass"),
+    "solved and left out": ([(f"{OTHER}/a", ""), progress()], "but is not in the submission"),
+    "byte order mark": ([(ANSWER, WRONG), ("Progress.json", f"\ufeff{progress()[1]}")], "solved"),
+    "rich text": ([(ANSWER, "{\\rtf1 " + RIGHT)], "was refused: " + ANSWER + " is rich text"),
+    "UTF-16 without a mark": ([(ANSWER, "\0".join(RIGHT))], "is not UTF-8 text"),
+    "too large": ([(ANSWER, RIGHT + "\n" * 1_000_000)], "is larger than"),
+    "a folder": ([(f"{ANSWER}/a", RIGHT)], "is not a file"),
+    "an empty folder": ([(f"{EASY.id}/", "")], "is missing"),
+    "starter last": ([(ANSWER, RIGHT), (ANSWER, STARTER)], f"has practice/{ANSWER} twice"),
+    "right last": ([(ANSWER, WRONG), (ANSWER, RIGHT)], "twice"),
+    "other spelling": ([(ANSWER, RIGHT), ("./" + ANSWER.replace("/", "\\"), WRONG)], "twice"),
+    "other case": ([(f"{EASY.id}/Answer.txt", RIGHT), (ANSWER, WRONG)], "may be the answer"),
+    "other folder case": ([(ANSWER.title(), RIGHT), (ANSWER, WRONG)], "may be the answer"),
+}
+MALFORMED = ("", "{", "[]", "null", '{"exercises": 1}', "[" * 100_000, "\0", "9" * 5000, "%PDF-")
+CERTAIN = {
+    "wrong": ([(ANSWER, WRONG), progress("started")], "0"),
+    "solution shown": ([(ANSWER, WRONG), progress("shown")], "0"),
+    "another is solved": ([(ANSWER, WRONG), progress(name=OTHER)], "0"),
+    "state is a list": ([(ANSWER, WRONG), progress(["passed"])], "0"),
+    "right": ([(ANSWER, RIGHT), progress()], "10"),
+    "right and stale": ([(ANSWER, RIGHT), progress("started")], "10"),
+    "same twice": ([(ANSWER, RIGHT), (ANSWER, RIGHT)], "10"),
+    "junk twice": ([(ANSWER, RIGHT), (".DS_Store", "a"), (".DS_Store", "b")], "10"),
+} | {
+    f"malformed {number}": ([(ANSWER, WRONG), ("progress.json", text)], "0")
+    for number, text in enumerate(MALFORMED)
+}
+
+
+@pytest.mark.parametrize("case", DOUBTFUL)
+def test_a_doubtful_answer_is_withheld_and_listed(tmp_path: Path, case: str) -> None:
+    members, problem = DOUBTFUL[case]
+    points, problems, _ = result(tmp_path, members)
+    assert points == "" and problem in problems
+
+
+@pytest.mark.parametrize("case", CERTAIN)
+def test_a_certain_answer_gets_its_points_and_no_row(tmp_path: Path, case: str) -> None:
+    members, points = CERTAIN[case]
+    assert result(tmp_path, members)[:2] == (points, "")
+
+
+def test_a_progress_file_earns_nothing_and_its_doubt_outlasts_a_second_run(tmp_path: Path) -> None:
+    for _ in range(2):
+        assert doubts.DIFFERS in result(tmp_path, [(ANSWER, WRONG), progress()])[2]
+        assert [row["provisional points"] for row in table(tmp_path, "review.csv")] == ["0"]
+    rules, out = tmp_path / "course.toml", tmp_path / "out"
+    assert batch.run(tmp_path / "in", [], rules, out, 1, by_hand=["mia=7"])
+    assert table(tmp_path, "grades.csv")[0]["points"] == "7"
+
+
+def test_progress_says_nothing_about_a_seeded_variant(tmp_path: Path) -> None:
+    rules = f"seed = 2026\nvariants = 2\n{ITEM}"
+    assert result(tmp_path, [(ANSWER, RIGHT), progress()], rules)[:2] == ("0", "")
+
+
+def test_progress_says_nothing_about_hidden_tests() -> None:
+    visible = Grade(EASY, "", False, True, "", 0.0)
+    hidden = Grade(EASY, "", False, True, "", 0.0, hidden=True)
+    assert doubts.flagged(visible, {EASY.id}).concern
+    assert doubts.flagged(hidden, {EASY.id}) == hidden
+
+
+def test_a_path_twice_in_a_nested_zip_is_withheld_and_in_the_feedback(tmp_path: Path) -> None:
+    zipped(tmp_path / "inner.zip", [(ANSWER, RIGHT), (ANSWER, WRONG)])
+    points, problems, feedback = result(
+        tmp_path, [("a.zip", (tmp_path / "inner.zip").read_bytes())]
+    )
+    assert points == "" and problems.startswith("practice/a.zip has") and problems in feedback
+
+
+@pytest.mark.parametrize("case", ["solved in the page", "rich text"])
+def test_gradescope_tells_the_student_to_ask_for_a_review(tmp_path: Path, case: str) -> None:
+    zipped(tmp_path / "submission/work.zip", DOUBTFUL[case][0])
+    put(tmp_path / gradescope.COURSE, ITEM)
+    gradescope.grade_submission(tmp_path)
+    (test,) = json.loads((tmp_path / "results/results.json").read_text("utf-8"))["tests"]
+    assert test["score"] == 0 and "Ask your teacher to review this mark" in test["output"]
+
+
+@pytest.mark.parametrize(
+    "member, problem, is_withheld",
+    [
+        (("code/base/text.cpp", "int b;"), "twice", True),
+        (("code/base/text 2.cpp", ""), "is not a valid name", True),
+        ((".own/state.json", '{"format": 1, "stage": "LOG"}'), "is at stage LOG", False),
+    ],
+)
+def test_a_doubtful_tree_is_listed(
+    tmp_path: Path, member: tuple[str, str], problem: str, is_withheld: bool
+) -> None:
+    zipped(tmp_path / "mia.zip", [("code/base/text.cpp", "int a;"), member])
+    (mia,), review = submissions.find(tmp_path), Review()
+    with suppress(InvalidSubmission):
+        project_batch._tree(mia, milestone.for_stage(milestone.named("QUORUM"), "", "1"), review)
+    (concern,) = review.concerns
+    assert problem in concern.problem and concern.withholds == is_withheld
