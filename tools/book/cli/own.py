@@ -167,6 +167,17 @@ def own_mark(
         metavar="STAGE",
         help="Also count the tests of earlier stages, starting at this stage.",
     ),
+    baseline: Optional[str] = typer.Option(
+        None,
+        "--baseline",
+        metavar="STAGE",
+        show_default=False,
+        help="First stage of the milestone. Also grade an untouched tree that starts there, and "
+        "report the share of the remaining points that the student earned.",
+    ),
+    essentials: bool = typer.Option(
+        False, "--essentials", help="With --baseline: the students' trees use --essentials."
+    ),
     seeds: str = typer.Option(
         "",
         "--seeds",
@@ -193,6 +204,7 @@ def own_mark(
 ) -> None:
     """Grade a tree with the book's tests and randomized fault injection."""
     from book.project import commands, milestone
+    from book.project.baseline import Start
     from book.setup import install
 
     if submissions and (directory or seed):
@@ -207,15 +219,22 @@ def own_mark(
             "--seed and --seeds cannot be combined",
             "use --seed to replay one seed, or --seeds to grade",
         )
+    if essentials and baseline is None:
+        raise Refusal("--essentials requires --baseline", "add --baseline STAGE")
+    if seed and baseline is not None:
+        raise Refusal("--seed and --baseline cannot be combined", "omit one of them")
+    start = None if baseline is None else Start(milestone.named(baseline), essentials)
     install.ensure("grade")
     if submissions:
         from book.project import batch
 
-        batch.mark(submissions, stage, first, seeds or milestone.SEEDS, out)
+        batch.mark(submissions, stage, first, seeds or milestone.SEEDS, out, start)
     elif seed:
         raise typer.Exit(not commands.replay(directory, stage, first, seed))
     else:
-        raise typer.Exit(not commands.mark(directory, stage, first, seeds or milestone.SEEDS))
+        raise typer.Exit(
+            not commands.mark(directory, stage, first, seeds or milestone.SEEDS, start)
+        )
 
 
 def _install_dependencies() -> None:

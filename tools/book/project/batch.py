@@ -11,22 +11,22 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass
 from pathlib import Path
 
-from book.common import saved, sources, spreadsheets, terminal
+from book.common import saved, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import workspace
 from book.grading import copies, review, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Concern, Review
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
-from book.project import building, commands, handed_in, marking, milestone, report
+from book.project import baseline, building, commands, handed_in, marking, milestone, report
 from book.project.marking import POINTS, Mark
 from book.project.milestone import Milestone
 from weave.digests import digest
 from weave.files import write_if_changed
 
 COLUMNS = ("submission", "tests", "faults", "points", "of", "failing seed", "given", "remark")
+BASELINE_COLUMNS = ("baseline", "share")
 CACHE = ".judged"  # the folder of cached results, beside the reports
 
 
@@ -40,7 +40,14 @@ class Result:
     judged: str = ""
 
 
-def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) -> None:
+def mark(
+    directory: Path,
+    stage: str,
+    first: str,
+    seeds: str,
+    out: Path | None,
+    start: baseline.Start | None = None,
+) -> None:
     if not stage:
         raise Refusal("--submissions requires --stage", "add it, such as --stage ELECTION")
     assignment = milestone.for_stage(milestone.named(stage), first, seeds)
@@ -61,21 +68,27 @@ def mark(directory: Path, stage: str, first: str, seeds: str, out: Path | None) 
         raise Refusal(f"{shown(reports)} can't be written: {error.strerror}", remedy) from None
     box = commands.found_sandbox()
     terminal.line(f"Sandbox: {box.name}")
-    rows, provisional = [list(COLUMNS)], {}
+    untouched = start.points(assignment, box) if start else None
+    rows, provisional = [[*COLUMNS, *(BASELINE_COLUMNS if start else ())]], {}
     for number, submission in enumerate(found, 1):
         name = submission.name
         with terminal.Step(f"Grading {name}, {number} of {len(found)}") as step:
-            result = _result(submission, assignment, reports, box, step, to_review)
+            result = _result(submission, assignment, reports, box, step, to_review, start)
             reason = to_review.withholding_reason(name)
             step.note = "withheld" if reason else f"{result.row[2]} of {POINTS}"
+        provisional[name] = points = float(result.row[2])
+        row = ["", "", "", str(POINTS), "", "", reason] if reason else result.row
+        text = result.text
+        if untouched is not None:
+            row = [*row, f"{untouched:g}", "" if reason else baseline.share(points, untouched)]
+            text += f"{baseline.describe(points, untouched)}\n"
+        rows.append([name, *row])
         file = reports / f"{submission.stem}.txt"
         other = reports / review.WITHHELD / file.name
         if reason:
             file, other = other, file
-        write_if_changed(file, saved.printable(result.text))
+        write_if_changed(file, saved.printable(text))
         other.unlink(missing_ok=True)
-        provisional[name] = float(result.row[2])
-        rows.append([name, *(["", "", "", str(POINTS), "", "", reason] if reason else result.row)])
     write_if_changed(table, spreadsheets.to_csv(rows))
     terminal.line(
         f"The grades are in {shown(table)}, and each student's feedback is in {shown(reports)}."
@@ -90,13 +103,17 @@ def _result(
     box: Sandbox,
     step: terminal.Step,
     to_review: Review,
+    start: baseline.Start | None,
 ) -> Result:
     """Grades the submission, or returns the cached result if its inputs are unchanged."""
     cache_file = reports / CACHE / f"{submission.stem}.json"
     tree = building.BUILD_DIR / digest(str(cache_file.resolve()))[:10]
     try:
         student_tree = _tree(submission, assignment, to_review)
-        key = _digest(student_tree, assignment, box)
+        if start and (problem := start.mismatch(student_tree)):
+            remedy = "check the option --essentials, or grade this tree separately"
+            to_review.add(Concern(submission.name, problem, remedy, withholds=False))
+        key = marking.inputs_digest(student_tree, assignment, box)
         with suppress(OSError, ValueError, TypeError):
             cached = Result(**json.loads(cache_file.read_text(encoding="utf-8")))
             if cached.judged == key:
@@ -113,15 +130,18 @@ def _result(
 
 
 def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> handed_in.Tree:
-    """The student's tree. Adds a concern unless the uploads contain exactly one version of it."""
+    """The student's tree. Adds a concern unless the uploads contain exactly one version of it,
+    which is readable and at the right stage."""
 
-    def add_concern(problem: str, remedy: str) -> None:
-        to_review.add(Concern(submission.name, problem, remedy))
+    def add_concern(problem: str, remedy: str, withholds: bool = True) -> None:
+        to_review.add(Concern(submission.name, problem, remedy, withholds))
 
     versions: dict[str, handed_in.Tree | InvalidSubmission] = {}
     with copies.opened(submission) as work:
         for problem in work.unopened_archives():
             add_concern(problem, copies.UNPACK)
+        for problem in work.repeated:
+            add_concern(problem, copies.UNPACK_ONE)
         for label, folder in work.folders:
             if handed_in.is_tree(folder):
                 try:
@@ -143,6 +163,8 @@ def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> h
         add_concern(f"contains more than one source tree: {labels}", copies.KEEP_ONE)
     first = next(iter(versions.values()))
     if isinstance(first, InvalidSubmission):
+        withholds = not isinstance(first, handed_in.OtherStage)
+        add_concern(saved.printable(first.message), first.remedy, withholds)
         raise first
     return first
 
@@ -153,15 +175,3 @@ def _row(got: Mark, student_tree: handed_in.Tree) -> list[str]:
     reasons = [f"{kind.name}: {kind.reason}" for kind in got.broken]
     reasons += [f"{name}: {reason}" for name, reason in got.failed.items()]
     return [*points, seed, "; ".join(student_tree.given), reasons[0] if reasons else ""]
-
-
-def _digest(student_tree: handed_in.Tree, assignment: Milestone, box: Sandbox) -> str:
-    """Returns a digest of everything that the mark depends on."""
-    texts = (
-        student_tree.files,
-        student_tree.given,
-        workspace.tree(assignment.stage.name),
-        assignment.tests(),
-    )
-    grader = sources.digest(("tools/book/project",))
-    return digest(json.dumps(texts, sort_keys=True), repr(assignment.seeds), box.name, grader)

@@ -9,18 +9,23 @@ from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.grading import sandbox
 from book.own import folder
-from book.project import building, faults, handed_in, marking, milestone, report
+from book.project import baseline, building, faults, handed_in, marking, milestone, report
 from book.project.running import RunResult
 from weave.digests import digest
 
 LAST_LINES = 200  # how much of a seed's output is shown
 
 
-def mark(path: Path | None, stage: str, first: str, seeds: str) -> bool:
+def mark(
+    path: Path | None, stage: str, first: str, seeds: str, start: baseline.Start | None = None
+) -> bool:
     """Prints the tree's mark, and returns whether it has full marks."""
     path, student_tree = _tree(path, stage)
     assignment = milestone.for_stage(student_tree.stage, first, seeds)
     box = found_sandbox()
+    untouched = start.points(assignment, box) if start else None
+    if start and (problem := start.mismatch(student_tree)):
+        terminal.warn(problem)
     with (
         terminal.Step(f"Grading {student_tree.stage} in {shown(path)}") as step,
         marking.grader(assignment, student_tree, _build_folder(path), box, step) as grader,
@@ -30,6 +35,8 @@ def mark(path: Path | None, stage: str, first: str, seeds: str) -> bool:
     terminal.line()
     for text in report.lines(assignment, grade, typed(path)):
         terminal.line(text, {"✓": "green", "✗": "red"}.get(text[:1]))
+    if untouched is not None:
+        terminal.line(baseline.describe(grade.points, untouched))
     return step.ok
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 
 import re
 import tempfile
-from dataclasses import dataclass
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from book.common import saved
@@ -27,14 +27,19 @@ ESSENTIALS = "routine functions (--essentials)"
 NAME = re.compile(r"[\w./-]+", re.ASCII)
 
 
+class OtherStage(InvalidSubmission):
+    """The tree is readable, but is not at the stage that is being graded."""
+
+
 @dataclass(frozen=True)
 class Tree:
     """A student's sources. `given` lists what the student has copied from the book, according to
-    the tree's state file."""
+    the tree's state file. `essentials` is None if the tree lacks that file."""
 
     stage: Stage
     files: dict[str, str]
     given: list[str]
+    essentials: bool | None = field(default=None, compare=False)
 
     def missing(self) -> list[str]:
         """Returns the stage's sources that this tree lacks."""
@@ -85,6 +90,7 @@ def is_tree(path: Path) -> bool:
 
 def read_tree(root: Path, stage: Stage | None) -> Tree:
     given: list[str] = []
+    essentials = None
     # The state file is optional, because archives and git repositories often omit .own/.
     if (root / folder.STATE).is_file():
         state = _state(root)
@@ -93,10 +99,11 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             remedy = (
                 "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
             )
-            raise InvalidSubmission(
+            raise OtherStage(
                 f"the tree is at stage {state.stage}, but stage {stage} is being graded", remedy
             )
         stage, given = state.stage, [*([ESSENTIALS] if state.essentials else []), *state.given]
+        essentials = state.essentials
     if stage is None:
         raise InvalidSubmission(
             f"the tree has no {folder.STATE}, so its stage is unknown",
@@ -113,7 +120,7 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             )
         if is_student_source(path) and entry.is_file():
             files[path] = _text(entry, path)
-    return _with_current_paths(Tree(stage, files, given))
+    return _with_current_paths(Tree(stage, files, given, essentials))
 
 
 def _with_current_paths(tree: Tree) -> Tree:
@@ -127,7 +134,7 @@ def _with_current_paths(tree: Tree) -> Tree:
         if moves[old] not in files:
             files[moves[old]] = files.pop(old)
     files = {path: migration.with_new_includes(name, text) for path, text in files.items()}
-    updated = Tree(tree.stage, files, tree.given)
+    updated = replace(tree, files=files)
     for old, new in moves.items():
         if new not in tree.files and (room_of(old) != room_of(new) or updated.missing()):
             raise InvalidSubmission(

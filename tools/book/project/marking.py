@@ -3,14 +3,16 @@ code."""
 
 from __future__ import annotations
 
+import json
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from book.common import process, terminal
+from book.common import process, sources, terminal
 from book.common.refusal import Refusal
+from book.exercises import workspace
 from book.grading.sandbox import Sandbox
 from book.project import faults, running
 from book.project.building import Build
@@ -18,6 +20,7 @@ from book.project.faults import Fault
 from book.project.handed_in import Tree
 from book.project.milestone import Milestone
 from book.project.running import Runner
+from weave.digests import digest
 from weave.locks import exclusive
 
 POINTS = 100
@@ -151,6 +154,18 @@ def grader(
         build = Build(milestone, student_tree, tree, box)
         build.make(step.at)
         yield Grader(build, step)
+
+
+def inputs_digest(student_tree: Tree, assignment: Milestone, box: Sandbox) -> str:
+    """Returns a digest of everything that the mark depends on."""
+    texts = (
+        student_tree.files,
+        student_tree.given,
+        workspace.tree(assignment.stage.name),
+        assignment.tests(),
+    )
+    grader = sources.digest(("tools/book/project",))
+    return digest(json.dumps(texts, sort_keys=True), repr(assignment.seeds), box.name, grader)
 
 
 def _names(reference: Runner, name: str) -> list[str]:

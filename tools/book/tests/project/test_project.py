@@ -10,7 +10,8 @@ from typer.testing import CliRunner
 
 from book.cli import app
 from book.grading import sandbox
-from book.project import building, marking, running
+from book.own import steps
+from book.project import building, marking, milestone, running
 
 ELECTION = "code/raft/raft_election.cpp"
 UP_TO_DATE = "raftLog_.isUpToDate({.term = m.logTerm, .index = m.index})"
@@ -88,6 +89,13 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     monkeypatch.setattr(marking, "grader", None)
     assert mark(*arguments)[0] == 0
     assert "\nben,60,20,80," in (out / "COMMIT.csv").read_text(encoding="utf-8-sig")
+
+
+def test_an_untouched_tree_has_the_baselines_points_and_no_share(tmp_path):
+    own, _ = steps.begin(tmp_path / "ina", milestone.named("ELECTION"), only_essentials=True)
+    _, output = mark(own.path, "--seeds", 1, "--baseline", "ELECTION", "--essentials")
+    (points,) = re.findall(r"(?m)^ELECTION +([\d.]+) +of 100", output)
+    assert float(points) > 0 and f"gets {points} points; this tree has earned 0 %" in output
 
 
 @pytest.mark.parametrize(
