@@ -12,7 +12,9 @@ from typing import Any
 from book.checks import pages
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import ROOT
-from weave.story import load
+from book.teaching import timings
+from weave.pages import attempts
+from weave.trees.history import History
 
 MAX_WORDS = 90  # of prose on one slide
 MAX_CAPTION_WORDS = 35  # above code
@@ -25,14 +27,17 @@ def check(_: Context) -> Outcome:
     pages.ensure_pages()
     if not (pages.PAGES / "slides").is_dir():
         return Outcome(skipped="reveal.js is not installed, so the site has no slides")
-    chapters = {f"{chapter.slug}.html" for chapter in load(ROOT).chapters}
-    names = sorted(chapters | {file.name for file in (pages.PAGES / "slides").glob("*.html")})
+    history = History(ROOT)
+    chapters = {f"{chapter.slug}.html": chapter.slug for chapter in history.story.chapters}
+    names = sorted({*chapters, *(file.name for file in (pages.PAGES / "slides").glob("*.html"))})
     errors = []
     for name in names:
         deck = _read(pages.PAGES / "slides" / name)
         faults = list(crowded_slides(deck))
         if name in chapters:
             faults += problems(_read(pages.PAGES / "chapters" / name), deck)
+            faults += missing_repairs(deck, attempts.of_chapter(history, chapters[name]))
+            faults += rushed(deck, timings.timing(chapters[name]).lecture)
         errors += [f"slides/{name}: {fault}" for fault in faults]
     return of_errors(len(names), errors, "\n".join(errors))
 
@@ -79,6 +84,24 @@ def crowded_slides(deck: str) -> Iterator[str]:
                 yield f"“{title}” has {lines} lines: select at most {MAX_CODE_LINES} with on-slide"
             if words > MAX_CAPTION_WORDS:
                 yield f"“{title}” has {words} words above its code: use at most {MAX_CAPTION_WORDS}"
+
+
+def missing_repairs(deck: str, chapter: list[attempts.Attempt]) -> Iterator[str]:
+    """Reports each wrong attempt, and each version's failure, that no later slide repairs."""
+    slides = _parsed(deck).xpath("//div/section")
+    ours = "div/figure[not(contains(@class, 'x-etcd') or contains(@class, 'x-broken'))]//pre"
+    for attempt in chapter:
+        name, later = f"attempt-{attempt.name}", None
+        for at, slide in enumerate(slides, 1):
+            if slide.find_class(name) or not attempt.version and slide.xpath(f"*/*[@id='{name}']"):
+                later = [code.text_content() for one in slides[at:] for code in one.xpath(ours)]
+        if later is not None and not any(attempt.is_repaired_in(code, chapter) for code in later):
+            yield f"shows {name} without its repair: correct its repaired_by, or write an on-slide"
+
+
+def rushed(deck: str, minutes: int) -> Iterator[str]:
+    if (slides := len(_kinds(_parsed(deck)))) > minutes:
+        yield f"has {slides} slides for {minutes} minutes: allow a minute for each in For teachers"
 
 
 def problems(chapter: str, deck: str) -> Iterator[str]:

@@ -52,6 +52,8 @@ def check(slug: str, context: Context) -> Outcome:
 def check_repairs(slug: str, _context: Context) -> Outcome:
     history = code.history()
     offered = [one for one in attempts.of_chapter(history, slug) if one.requires]
+    if not offered:
+        return Outcome(skipped_tests=("the chapter offers no repair, so there is nothing to run",))
     page = rst.read(ROOT / history.story.chapter(slug).page, ROOT)
     buttons = [one.argument for one in page.directives if one.name == "repair"]
     problems = [
@@ -59,8 +61,7 @@ def check_repairs(slug: str, _context: Context) -> Outcome:
         for one in offered
         if buttons.count(one.name) != 1 or one.symbol.file not in offer.editable(slug)
     ]
-    if offered:
-        source, tests = SOURCES / f"{slug}.cpp", offer.record()[slug]["tests"]
-        tree, where = history.tree(offered[0].stage), BUILD / "repairs" / slug
-        problems += repairs.problems(source, tree, tests, where, offered)
+    source, tests = SOURCES / f"{slug}.cpp", offer.record()[slug]["tests"]
+    tree, where = history.tree(offered[0].stage), BUILD / "repairs" / slug
+    problems += repairs.problems(source, tree, tests, where, offered)
     return of_errors(len(offered), problems, "\n".join(problems))

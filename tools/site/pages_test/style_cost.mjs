@@ -4,6 +4,7 @@ import { readdirSync, statSync } from "node:fs";
 import { MADE_UP } from "./relay.mjs";
 
 const MAX_RATIO = 5;
+const NO_READING = "the browser reported no CPU time for loading the page, so nothing was measured";
 const MAX_CLICKS = 10;
 const PATIENCE = 150; // seconds
 
@@ -115,6 +116,7 @@ const turnWriteIt = (choice) => localStorage.setItem("raft-step-by-step.write-it
 export async function styleFaults(tab, roots, page, views) {
   await tab.wide(views[0][0]);
   const bare = await useChapter(tab, roots.bare + page);
+  if (!(bare["the load"] > 0)) return NO_READING;
   const faults = [];
   for (const [width, writesIt] of views) {
     await tab.goTo(`${roots.styled}404.html`);
@@ -122,12 +124,13 @@ export async function styleFaults(tab, roots, page, views) {
     await tab.wide(width);
     const view = `at ${width} px${writesIt ? ' with "Write it yourself"' : ""}`;
     const styled = await useChapter(tab, roots.styled + page);
+    if (!(styled["the load"] > 0)) return NO_READING;
     for (const [action, seconds] of Object.entries(styled)) {
       // Without styles, an action may take too little time to measure, so the load is the floor.
       const ratio = seconds / Math.max(bare[action], bare["the load"]);
       const finding = `${view}, ${action} takes ${seconds} s, or ${ratio.toFixed(1)} times as long`;
       console.log(`# ${page} ${finding}`);
-      if (ratio > MAX_RATIO) faults.push(`${finding} as without styles`);
+      if (!(ratio <= MAX_RATIO)) faults.push(`${finding} as without styles`);
     }
     const shown = await tab.run(answersShown);
     if (writesIt === shown > 0) faults.push(`${view}, ${shown} parts of answers are shown`);

@@ -26,13 +26,6 @@ async function freePort() {
   return port;
 }
 
-async function startDisplay() {
-  const options = ["-displayfd", "1", "-nolisten", "tcp", "-screen", "0", "1400x1100x24"];
-  const display = spawn("Xvfb", options, { stdio: ["ignore", "pipe", "ignore"] });
-  const [number] = await once(display.stdout, "data", { signal: AbortSignal.timeout(TIMEOUT_MS) });
-  return { display, name: `:${String(number).trim()}` };
-}
-
 /** With GTK's usual padding, the browser's toolbar keeps the window wider than a phone. */
 function makeHome() {
   const home = mkdtempSync(join(tmpdir(), "book-webkit-"));
@@ -43,20 +36,45 @@ function makeHome() {
 }
 
 export class WebKit extends Tab {
+  programs = [];
+  home = makeHome();
+
   static async start() {
-    const [{ display, name }, port] = await Promise.all([startDisplay(), freePort()]);
-    const home = makeHome();
-    const env = { ...SETTINGS, PATH: process.env.PATH, DISPLAY: name, HOME: home };
-    const browser = spawn("WebKitWebDriver", [`--port=${port}`], { stdio: "ignore", env });
-    const address = `http://127.0.0.1:${port}`;
-    const tab = Object.assign(new WebKit(), { display, home, browser, address });
+    const tab = new WebKit();
+    try {
+      await tab.connect();
+    } catch (error) {
+      await tab.cleanUp();
+      throw error;
+    }
+    return tab;
+  }
+
+  async launch(command, args, options) {
+    const program = spawn(command, args, options);
+    await once(program, "spawn");
+    this.programs.unshift({ program, exit: once(program, "exit") });
+    return program;
+  }
+
+  async connect() {
+    const options = ["-displayfd", "1", "-nolisten", "tcp", "-screen", "0", "1400x1100x24"];
+    const display = await this.launch("Xvfb", options, { stdio: ["ignore", "pipe", "ignore"] });
+    const signal = AbortSignal.timeout(TIMEOUT_MS);
+    const [number] = await Promise.race([
+      once(display.stdout, "data", { signal }),
+      once(display, "exit").then(() => Promise.reject(new Error("Xvfb exited at its start"))),
+    ]);
+    const [name, port] = [`:${String(number).trim()}`, await freePort()];
+    const env = { ...SETTINGS, PATH: process.env.PATH, DISPLAY: name, HOME: this.home };
+    this.browser = await this.launch("WebKitWebDriver", [`--port=${port}`], { stdio: "ignore", env });
+    this.address = `http://127.0.0.1:${port}`;
     for (let attempt = 0; attempt < START_ATTEMPTS; attempt += 1) {
-      if (await fetch(`${address}/status`).catch(() => sleep(200))) break;
+      if (await fetch(`${this.address}/status`).catch(() => sleep(200))) break;
     }
     const timeouts = { script: TIMEOUT_MS, pageLoad: TIMEOUT_MS };
-    const session = await tab.send("/session", { capabilities: { alwaysMatch: { timeouts } } });
-    tab.address += `/session/${session.sessionId}`;
-    return tab;
+    const session = await this.send("/session", { capabilities: { alwaysMatch: { timeouts } } });
+    this.address += `/session/${session.sessionId}`;
   }
 
   /** Sends a command of WebDriver, and returns its value. */
@@ -84,11 +102,14 @@ export class WebKit extends Tab {
     return this.send("/execute/sync", { script: `return ${expression}`, args: [] });
   }
 
-  async end() {
-    await this.send("", undefined, "DELETE");
-    for (const program of [this.browser, this.display]) {
+  end() {
+    return this.send("", undefined, "DELETE").finally(() => this.cleanUp());
+  }
+
+  async cleanUp() {
+    for (const { program, exit } of this.programs) {
       program.kill();
-      await once(program, "exit");
+      await exit;
     }
     rmSync(this.home, { recursive: true, force: true, maxRetries: 3 });
   }

@@ -8,19 +8,22 @@ docs/contributing/stories.rst describes the file, and book/scenes/stories.py run
 from __future__ import annotations
 
 import re
+import textwrap
 import tomllib
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from pathlib import Path
 
 from weave.cpp import holes
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError, did_you_mean
-from weave.pages import withheld
+from weave.pages import log_calls, withheld
 from weave.pages.stories import FOLDER
 from weave.story import Stage
 from weave.trees.history import History
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
+ASSERTION = re.compile(r"^ +RAFT_CHECK\(.*?\);$", re.MULTILINE | re.DOTALL)
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,7 @@ class Attempt:
     overlaps: dict[str, str] = field(default_factory=dict)
     version: bool = False
     together: list[str] = field(default_factory=list)  # versions of other functions
+    repaired_by: list[str] = field(default_factory=list)  # pieces of code
 
     @property
     def active(self) -> str:
@@ -64,11 +68,36 @@ class Attempt:
     @property
     def lines(self) -> list[str]:
         """The whole definition. It lacks the book's comment, which describes the book's body."""
+        return self._defined_as(self.body).split("\n")
+
+    def _defined_as(self, body: str | None) -> str:
         text = re.sub(r"\A(?: *//.*\n)*", "", "\n".join(self.real))
-        return holes.cut(text, 1, len(self.real), self.body).split("\n")
+        return text if body is None else holes.cut(text, 1, len(self.real), body)
+
+    def repairs(self, chapter: Sequence[Attempt]) -> list[str]:
+        """The definitions without this attempt's harm: its `repair`, and the function's next form.
+        They lack log calls and assertions, which repair nothing."""
+        following = next((one.body for one in chapter if one.previous is self), None)
+        texts = map(self._defined_as, [self.repair, following] if self.repair else [following])
+        return [textwrap.dedent(ASSERTION.sub("", log_calls.CALL.sub("", text))) for text in texts]
+
+    def is_repaired_in(self, code: str, chapter: Sequence[Attempt]) -> bool:
+        """Whether `code` has the pieces `repaired_by`, or else all the new lines of one repair. A
+        repair that only moves or removes lines must be there as a whole."""
+        old, wanted = "".join(_bare(self.body)), []
+        for lines in (_bare(text[slice(*holes.body(text))]) for text in self.repairs(chapter)):
+            wanted.append([line for line in lines if line not in old] or lines)
+        choices = [_bare("\n".join(self.repaired_by))] if self.repaired_by else wanted
+        shown = "".join(_bare(code))
+        return any(all(line in shown for line in lines) for lines in choices)
 
     def withheld_by(self, tasks: list[withheld.Task], history: History) -> withheld.Task | None:
         return withheld.task_at(tasks, history, self.stage, self.symbol.file, self.symbol.line)
+
+
+def _bare(code: str) -> list[str]:
+    """Returns the lines without comments, whitespace and braces."""
+    return [re.sub(r"//.*|[\s{}]", "", line) for line in code.split("\n")]
 
 
 def file_of(slug: str) -> str:

@@ -54,19 +54,24 @@ class AttemptDirective(StoryDirective):
             return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
         classes = "excerpt x-attempt" + " x-version" * attempt.version
-        html = (
-            f'<figure class="{classes}" id="attempt-{attempt.name}" data-view="build">'
-            f'<figcaption><span class="x-where"><span class="x-badge">{badge}</span> '
-            f'{caption}</span></figcaption><section class="x-code highlight">'
-            f'<pre tabindex="0" role="group" aria-label="{escape(scope)}, {badge}">'
-            f"<code>{_code(attempt)}</code></pre></section></figure>"
-        )
-        return [base.raw(html)]
+        code = marked(*("\n".join(one.lines) for one in (attempt.previous or attempt, attempt)))
+        facts = f'class="{classes}" id="attempt-{attempt.name}"'
+        return [base.raw(figure(facts, scope, badge, caption, code))]
 
 
-def _code(attempt: attempts.Attempt) -> str:
-    """Returns the lines as HTML, and highlights those that the previous attempt lacks."""
-    old, new = (textwrap.dedent("\n".join(a.lines)) for a in (attempt.previous or attempt, attempt))
+def figure(attributes: str, scope: str, badge: str, caption: str, code: str) -> str:
+    return (
+        f'<figure {attributes} data-view="build">'
+        f'<figcaption><span class="x-where"><span class="x-badge">{badge}</span> '
+        f'{caption}</span></figcaption><section class="x-code highlight">'
+        f'<pre tabindex="0" role="group" aria-label="{escape(scope)}, {badge}">'
+        f"<code>{code}</code></pre></section></figure>"
+    )
+
+
+def marked(old: str, new: str) -> str:
+    """Returns the lines of `new` as HTML, and highlights those that `old` lacks."""
+    old, new = textwrap.dedent(old), textwrap.dedent(new)
     same = SequenceMatcher(None, old.split("\n"), new.split("\n")).get_matching_blocks()
     kept = {block.b + offset for block in same for offset in range(1, block.size + 1)}
     return "".join(

@@ -143,6 +143,15 @@ def withhold_quotations(app: Sphinx, doctree: nodes.document) -> None:
                 omit_quotations(doctree, Answer(exercise, history))
 
 
+def withhold_explanations(app: Sphinx, doctree: nodes.document) -> None:
+    """Replaces each block of the class `solves-NAME`, if the course has the exercise NAME."""
+    exercises = (*(item.exercise for item in course().items), *course().later)
+    classes = {f"solves-{exercise.id.rpartition('/')[2]}" for exercise in exercises}
+    for block in [one for one in doctree.findall(nodes.Element) if classes & {*one["classes"]}]:
+        text = "A passage that would solve an exercise is left out."
+        block.replace_self(nodes.paragraph("", text, classes=["b-yours"]))
+
+
 def omit_quotations(node: nodes.Element, answer: Answer, in_branches: bool = False) -> None:
     """Replaces the inline code that "Write it yourself" hides. Briefs and hints keep theirs."""
     classes = {*node["classes"], *node.get("attrs", {}).get("class", "").split()}
@@ -178,5 +187,6 @@ def setup(app):
     app.connect("config-inited", configure)
     app.connect("source-read", adapt_source)
     app.connect("doctree-read", withhold_quotations, priority=400)
+    app.connect("doctree-read", withhold_explanations, priority=400)
     app.connect("missing-reference", unlink_missing, priority=900)
     return {"version": "1", "parallel_read_safe": True, "parallel_write_safe": True}

@@ -2,11 +2,13 @@
 
 A deck has the chapter's opening paragraph (its `:promise:`), the scenes with their questions, the
 chapter's question, the key idea, the pictures, the invariants, etcd's call path, what `on-slide`
-selects from each step, the limits of the guarantees, the `break-it` blocks, the self-check and the
-summary. The other text becomes speaker notes. The check `slides` tests every deck.
+selects from each step, each attempt's repair, the limits of the guarantees, the `break-it` blocks,
+the self-check and the summary. The other text becomes speaker notes. The check `slides` tests every
+deck.
 """
 
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
 from html import unescape
 
@@ -26,6 +28,7 @@ from bookext.deck_text import (
     words_in,
 )
 from bookext.nodes import element, raw
+from weave.pages.attempts import Attempt
 from weave.pages.words import _
 
 MAX_WORDS = 80  # of invariants or of the summary, on one slide
@@ -36,6 +39,8 @@ LINKS = re.compile(r"API:|(?::(?:sym|doc):`[^`]*`\W*)+$")  # the last line of a 
 FIGURE_STATE = re.compile(r'<p class="figure-sentence">([^<]*)')
 EXCERPT = re.compile('<figure class="excerpt')  # a folded excerpt starts with its fold
 ATTEMPT = '<figure class="excerpt x-attempt'
+OUR_CODE = re.compile('<figure class="excerpt(?![^"]*x-(?:etcd|broken))')
+EXPLANATIONS = ("ask", "check", "idea", "picture", "points")  # kinds of slide
 LABELLED = re.compile(r"\*\*[^*]+\.\*\*")  # a paragraph that opens with a heading in bold
 INTRODUCTION = re.compile(r"(?:(?![.?!][*”)]*\s).)*:", re.DOTALL)  # one sentence, up to a colon
 TEXT = (nodes.paragraph, nodes.bullet_list, nodes.enumerated_list, nodes.definition_list)
@@ -55,12 +60,34 @@ class Slide:
     notes: list = field(default_factory=list)
     lead: list = field(default_factory=list)  # one sentence between the title and the content
     is_go: bool = False
+    section: nodes.section | None = None
 
 
-def slides(page):
+def slides(page: nodes.Element, attempts: Sequence[Attempt] = ()) -> list[Slide]:
     """Returns the slides of a chapter, in the order of its page."""
     chapter = next(page.findall(nodes.section))
-    return [title_slide(chapter), *_section_slides(chapter, [])]
+    found = [title_slide(chapter), *_section_slides(chapter, [])]
+    for attempt in reversed(attempts):
+        _add_repair(found, attempt, attempts)
+    return found
+
+
+def _add_repair(found: list[Slide], attempt: Attempt, attempts: Sequence[Attempt]) -> None:
+    """Adds a slide after an attempt's failure and its pictures, unless a later slide has the lines
+    that repair the attempt."""
+    name, code = f"attempt-{attempt.name}", [text_of(slide.shown) for slide in found]
+    harms = [at for at, slide in enumerate(found) if any(_has(n, name) for n in slide.shown)]
+    tries = [at for at, html in enumerate(code) if f'id="{name}"' in html and not attempt.version]
+    if (last := max(harms + tries, default=None)) is None:
+        return
+    later = (deck_code.code_of(html) for html in code[last + 1 :] if OUR_CODE.match(html))
+    if any(attempt.is_repaired_in(text, attempts) for text in later):
+        return
+    section, at = found[last].section, last + 1
+    while at < len(found) and found[at].section is section and found[at].kind in EXPLANATIONS:
+        at += 1
+    shown = [raw(deck_code.repair(attempt, attempts))]
+    found.insert(at, Slide("code", _title(section), shown, _prose(section), section=section))
 
 
 def numbered(series: list[Slide]) -> list[Slide]:
@@ -120,7 +147,7 @@ def _section_slides(section, used):
         own = (at for at, s in enumerate(found, 1) if not s.is_go and title in text_of(s.title))
         start = next(own, 0)
         found[:start] = sorted(found[:start], key=lambda one: one.is_go)
-    return found
+    return [replace(slide, section=slide.section or section) for slide in found]
 
 
 def _step_of(section: nodes.Element) -> nodes.section | None:

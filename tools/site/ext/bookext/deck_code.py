@@ -12,7 +12,9 @@ from html import unescape
 from itertools import pairwise
 
 from weave.etcd.listing import numbers_in
+from weave.pages.attempts import Attempt
 from weave.pages.words import _
+from weave.sphinx_ext.attempt import figure, marked
 
 LINE = re.compile(r'<(?:span|ins|del) class="x-line')
 COMMENT = re.compile(r' *<span class="c1[^"]*">[^<\n]*</span>')
@@ -81,6 +83,15 @@ def cut(
         if _("abridged") not in head:
             head = head.replace("</figcaption>", f"<span>{_('abridged')}</span></figcaption>")
     return head + "".join(_joined(rows, sorted(kept))) + tail
+
+
+def repair(attempt: Attempt, chapter: Sequence[Attempt]) -> str:
+    """Returns the HTML of an attempt's first repair, cut down to `repaired_by` if that is given."""
+    texts = "\n".join(attempt.lines), attempt.repairs(chapter)[0]
+    code = marked(*(re.sub(r"  //.*", "", text) for text in texts))  # a comment is no change
+    facts = f'class="excerpt x-attempt x-version" data-repairs="{attempt.name}"'
+    html = figure(facts, attempt.symbol.name, _("The repair"), "", code)
+    return cut(html, [piece for piece in attempt.repaired_by if piece in code_of(code)])
 
 
 def _matches(rows: list[Row], text: str) -> list[int]:

@@ -9,7 +9,7 @@ import re
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from html import escape
 from pathlib import Path
 
@@ -68,9 +68,13 @@ SOURCES: dict[str, Source] = {}  # by page, the decks that other modules registe
 
 def source_of(pagename: str) -> Source | None:
     if found := WITH_DECK.fullmatch(pagename):
-        select = deck.slides if found[1] else deck_primer.slides
+        select = partial(_chapter_slides, found[1]) if found[1] else deck_primer.slides
         return Source((found[1] or found[2]).replace("/", "-"), select)
     return SOURCES.get(pagename)
+
+
+def _chapter_slides(slug: str, page: nodes.document) -> list[deck.Slide]:
+    return deck.slides(page, attempts.of_chapter(base.history(), slug))
 
 
 def library(srcdir):
@@ -136,7 +140,7 @@ class Writer:
             attempt = attempts.named(history, self.chapter.slug, found[1]) if found else None
             for exercise in deck_answers.answered(shown, exercises, history, attempt):
                 text = _("Shows the answer to the exercise {name}", name=exercise.id)
-                if attempt:
+                if attempt and "data-repairs" not in shown:
                     text = _("Shows part of the answer to the exercise {name}", name=exercise.id)
                 if exercise.kind == "fill":
                     mark = f'<span class="s-answer">{text}</span>'

@@ -1,5 +1,6 @@
 """Tests that a course's pages withhold the answers to its exercises."""
 
+import re
 import sys
 from pathlib import Path
 from unittest.mock import Mock
@@ -57,6 +58,29 @@ def test_inline_code_that_answers_a_fill_is_left_out(
     course.withhold_quotations(Mock(), doctree)
     text, hint = doctree.astext().split("A hint")
     assert line[:12] not in text and "unrelated()" in text and line in hint
+
+
+@pytest.mark.parametrize("place", ["items", "later", "nowhere"])
+def test_a_passage_that_solves_a_hunt_of_the_course_is_left_out(
+    place: str, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    hunt = model.find("kubernetes/fresh-too-soon")
+    items, later = [Mock(exercise=hunt)] * (place == "items"), [hunt] * (place == "later")
+    monkeypatch.setattr(course, "course", lambda: Mock(items=items, later=later))
+    doctree = publish_doctree("The flag is created.\n\nThe next step.")
+    doctree[0]["classes"].append("solves-fresh-too-soon")
+    course.withhold_explanations(Mock(), doctree)
+    assert ("created" in doctree.astext()) == (place == "nowhere")
+    assert "The next step." in doctree.astext()
+
+
+def test_each_marked_passage_names_a_hunt_of_its_chapter() -> None:
+    marked = {
+        f"{page.stem}/{name}"
+        for page in (ROOT / "chapters").glob("*.rst")
+        for name in re.findall(r"rst-class:: solves-(\S+)", page.read_text(encoding="utf-8"))
+    }
+    assert marked and marked <= {one.id for one in model.load_all() if one.kind == "hunt"}
 
 
 def test_only_a_kill_exercise_asks_the_student_for_a_test():
