@@ -34,8 +34,7 @@ def check(_: Context) -> Outcome:
     if not shutil.which("curl"):
         return Outcome(skipped="curl is not installed")
     try:
-        programs = {name: etcds.tool(name) for name in ("etcdctl", "etcdutl")}
-        programs["etcd"] = etcds.build_from_source(VERSION)
+        programs = etcds.release(VERSION)
     except peers.Absent as reason:
         return Outcome(skipped=f"no etcd {VERSION}: {reason}")
     with tempfile.TemporaryDirectory() as folder:
@@ -49,12 +48,11 @@ def check(_: Context) -> Outcome:
             for blocks in symptoms().values()
             for error in terminal.check(blocks, lambda command: run(command).output)
         ]
-        recovery = etcd_recovery.check(Path(folder))
     if errors:
         return broken("\n".join(errors))
     if not done.ok:
         return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
-    return combined([compare(done.output, call_path()), recovery])
+    return combined([compare(done.output, call_path()), etcd_recovery.check(programs)])
 
 
 def symptoms() -> dict[str, list[rst.Directive]]:

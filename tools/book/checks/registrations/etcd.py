@@ -20,11 +20,13 @@ from book.checks.outcome import Check, Depth
 from book.checks.places import BOOK, TREE, WEAVE
 from book.checks.registrations.common import OPTIMISED, long_check
 from book.lab.cluster import etcds
+from book.lab.remedies import etcd_operator
 
 
 def among_etcds() -> list[Check]:
     inputs = TREE + WEAVE + ("tools/book/lab/cluster",)
     after = ("cluster", "seat")  # `seat` builds the same etcds
+    recovery = (*inputs, "tools/book/lab/remedies", etcd_operator.PAGE)
     return [
         long_check(
             "migrate-secure",
@@ -49,8 +51,16 @@ def among_etcds() -> list[Check]:
             "etcd-stack",
             f"etcd {etcd_stack.VERSION} has the book's call path of a Put, symptoms and remedies",
             etcd_stack.check,
-            (*inputs, etcd_stack.MAP, etcd_recovery.PAGE, "chapters"),
+            (*recovery, etcd_stack.MAP, "chapters"),
             after=(*after, "migrate-secure"),
+        ),
+        long_check(
+            "etcd-recovery",
+            "the procedures of Recovering etcd keep their promises on etcd "
+            + " and ".join(etcd_recovery.OLDER_VERSIONS),
+            etcd_recovery.check_older,
+            recovery,
+            after=(*after, "etcd-stack"),
         ),
         long_check(
             "divergence",

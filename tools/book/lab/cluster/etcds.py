@@ -99,10 +99,19 @@ def for_command(version: str) -> tuple[Path, str]:
             raise Refusal(f"cannot get etcd {version}: {reason}", remedy) from None
 
 
-def tool(name: str) -> str:
-    """Builds the newest etcdctl or etcdutl, or raises peers.Absent."""
+def tool(name: str, version: str = VERSIONS[-1]) -> str:
+    """Builds etcdctl or etcdutl, or raises peers.Absent."""
     module = f"go.etcd.io/etcd/{name}/v3"
-    return str(peers.built(CLIENTS, peers.PROGRAM.with_name(name), module, package=module))
+    if version == VERSIONS[-1]:
+        return str(peers.built(CLIENTS, peers.PROGRAM.with_name(name), module, package=module))
+    program = peers.PROGRAM.with_name(f"{name}-{version}")
+    return str(peers.built(peers.GO / "server", program, module, GO_MOD_FILES[version], module))
+
+
+def release(version: str) -> dict[str, str]:
+    """Builds etcd, etcdctl and etcdutl of one version, or raises peers.Absent."""
+    tools = {name: tool(name, version) for name in ("etcdctl", "etcdutl")}
+    return tools | {"etcd": build_from_source(version)}
 
 
 def of(
