@@ -16,7 +16,7 @@ SCREEN_ONLY = (
     "small.etcd-releases",
     *("a.write-it-link", "div.b-repair"),
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
-    "raft-recall",
+    *("raft-recall", "div.chapter-end"),
     "details.background",  # a volume is read in order, and ends with the glossary
 )
 KEPT_ATTRIBUTES = {"id", "class", "href", "lang", "colspan", "rowspan", "start", "value"}
@@ -29,6 +29,9 @@ def text_of(edition: Edition, name: str) -> Element:
     _blanks(page)
     for element in tree.select(page, *SCREEN_ONLY):
         element.drop_tree()
+    for reference in tree.select(page, "details.for-reference"):
+        reference.find("summary").drop_tree()
+        reference.drop_tag()
     for link in tree.select(page, "a.x-name"):
         link.drop_tag()
     folds.omit_boilerplate(page)

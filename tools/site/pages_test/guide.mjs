@@ -68,13 +68,16 @@ async function checkRoutes(visit, { root }) {
   await visit("guide: the first chapter ends with the choice", async ({ page, go }) => {
     await go("chapters/life-of-a-put");
     await choose(page, "learn");
-    ok(await page.locator(".onward").isHidden(), "the preview describes another page than Next");
     await page.locator(".route-choice").getByRole("link", { name: "Operate etcd" }).click();
     await page.waitForURL(/majorities/);
     deepEqual(await neighbours(page), ["life-of-a-put", "elections"]);
+    await page.locator(".onward a").click();
+    await page.waitForURL(/elections/);
+    match(await page.locator(".onward a").getAttribute("href"), /^handing-over/);
+    ok(await page.locator(".preview").isHidden(), "the preview describes another page than Next");
     await page.locator(".page-progress select").selectOption("");
-    deepEqual(await neighbours(page), ["storage", "elections"]);
-    ok(await page.locator(".onward").isVisible());
+    deepEqual(await neighbours(page), ["majorities", "replication"]);
+    ok(await page.locator(".onward .preview").isVisible());
   });
 
   await visit("guide: every page of a route is in the sidebar", async ({ page, go }) => {

@@ -74,8 +74,11 @@ await visit("the reading position stays", async ({ page, go }) => {
 await visit("a link, a search result or a tour opens only its block", async ({ page, go }) => {
   await go(DOOR);
   await page.locator(SWITCH).uncheck();
+  ok(await page.locator("#call-path h2").isHidden(), "a heading stands above a closed block");
+  ok(await page.locator("#step-1-send h2").isVisible());
   await page.getByRole("link", { name: "the call path", exact: true }).click();
   await page.locator(".b-walk").waitFor();
+  ok(await page.locator("#call-path h2").isVisible());
   for (const [suffix, expected] of [
     ["#step-1-send", "closed closed"],
     ["#former-anchor", "open closed"],
@@ -94,6 +97,26 @@ await visit("a link, a search result or a tour opens only its block", async ({ p
   await page.locator("#call-path summary").click();
   await page.getByRole("button", { name: "Next" }).click();
   equal(await states(page), "closed open");
+});
+
+await visit("For reference closes with the blocks, and a link opens it", async ({ page, go }) => {
+  const isOpen = () => page.getByText("The disk is slow.").isVisible();
+  await go("storage");
+  ok(await isOpen());
+  equal(await axe(page, "article"), "");
+  await page.locator(SWITCH).uncheck();
+  ok(!(await isOpen()));
+  for (const [suffix, expected] of [
+    ["#exercises", false],
+    ["#symptoms", true],
+    ["?passage=The+disk+is+slow#symptoms", true],
+    ["#call-path", true],
+  ]) {
+    await go("log");
+    await page.goto(`${root}storage.html${suffix}`);
+    equal(`${suffix} ${await isOpen()}`, `${suffix} ${expected}`);
+  }
+  equal(await states(page), "open");
 });
 
 await visit("printing shows closed blocks", async ({ page, go }) => {

@@ -30,6 +30,7 @@ NOT_PROSE = (
     *coverage.FOLDS,
 )
 ON_SLIDE = re.compile(r"^\.\. on-slide::.*\n(?: .*\n|\n)*", re.MULTILINE)
+REFERENCE = "Symptoms"  # the first heading after a chapter's end
 WORD = re.compile(r"\S*[A-Za-z]\S*")
 
 
@@ -75,6 +76,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
     path = history.root / chapter.page
     directives = rst.read(path, history.root).directives
     lines = path.read_text(encoding="utf-8").splitlines()
+    last = lines.index(REFERENCE) if REFERENCE in lines else len(lines)
     unfolded = typed = 0
     files = set()
     for directive in directives:
@@ -91,7 +93,7 @@ def effort(history: History, chapter: Chapter) -> Effort:
             continue  # the excerpt's own directive reports the error
         rows = [row for row in excerpt.rows if row.kind != ELIDED and row.text.strip()]
         files.add(excerpt.file)
-        if coverage.is_unfolded(directive, directives):
+        if directive.line <= last and coverage.is_unfolded(directive, directives):
             unfolded += len(rows)
         if excerpt.verb != "recall" and not excerpt.is_part:
             typed += sum(row.kind == ADDED for row in rows)
@@ -99,6 +101,6 @@ def effort(history: History, chapter: Chapter) -> Effort:
     names = {directive.argument for directive in shown}
     tried = attempts.of_chapter(history, chapter.slug)
     unfolded += sum(len(one.lines) for one in tried if one.name in names)
-    words = len(WORD.findall("\n".join(lines)))
+    words = len(WORD.findall("\n".join(lines[:last])))
     commands = sum(directive.name == "run" for directive in directives)
     return Effort(words, unfolded, typed, commands, frozenset(files))

@@ -41,7 +41,21 @@ def _depart(writer: Any, node: block_start) -> None:
     writer.body.append('</summary><div class="folded">')
 
 
+def _mark_sections(app: Sphinx, doctree: nodes.document) -> None:
+    """Marks the sections that have nothing but blocks, whose headings close with the blocks."""
+    for section in {start.parent for start in doctree.findall(block_start)}:
+        others = [part for part in section[1:] if not part.get("in_etcd")]
+        if all(isinstance(part, nodes.Invisible) or _is_markup(part) for part in others):
+            section["classes"].append("only-in-etcd")
+
+
+def _is_markup(part: nodes.Element) -> bool:
+    """Returns whether a part only ends a block, or keeps an old anchor."""
+    return isinstance(part, nodes.raw) and part.astext().startswith(("</div>", "<span id="))
+
+
 def setup(app: Sphinx) -> None:
     app.add_node(block_start, html=(_visit, _depart), latex=(skip, skip), text=(skip, skip))
     app.add_directive("in-etcd", InEtcd)
+    app.connect("doctree-read", _mark_sections)
     app.add_css_file("guide/in_etcd.css", priority=900)

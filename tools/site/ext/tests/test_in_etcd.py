@@ -4,6 +4,7 @@ import os
 import pickle
 import subprocess
 from pathlib import Path
+from types import SimpleNamespace
 
 import pytest
 from docutils import nodes
@@ -11,7 +12,7 @@ from lxml import html
 from test_etcd_pane import CONF, NODE, build
 
 from book.common.paths import ROOT
-from book.paper import folds
+from book.paper import folds, pages
 from book.serving import browsers
 from bookext import deck, etcd_mentions, search
 from bookext.etcd_notes import TABLE
@@ -20,6 +21,7 @@ from weave.etcd.origins import Origin
 
 MORE_CONF = f"""
 extensions += ["bookext.deck_points", "bookext.glossary", "bookext.in_etcd"]
+extensions += ["bookext.chapter_end"]
 templates_path = [{str(ROOT / "tools/site/templates")!r}]
 html_context = dict(routes=[("learn", "Learn Raft")])
 html_css_files += ["guide/guide.css"]
@@ -86,6 +88,28 @@ Summary
 {FILLER}
 """
 OTHER = ":orphan:\n\nLog\n===\n\n.. invariant:: INV-LOG-1\n\n   A ``vector<Entry>`` has no gap.\n"
+TOCTREE = "\n.. toctree::\n   :hidden:\n\n   storage\n   majorities\n"
+ENDING = f"""
+Storage
+=======
+
+Exercises
+---------
+
+{FILLER}
+Symptoms
+--------
+
+The disk is slow.
+
+{FILLER}
+Call path
+---------
+
+.. in-etcd::
+
+   Then ``Entries`` returns.
+"""
 
 
 @pytest.fixture(scope="module")
@@ -94,7 +118,9 @@ def book(tmp_path_factory: pytest.TempPathFactory) -> Path:
     raft, etcd = (f"cache/raft-step-by-step/etcd-source/{r.commit}" for r in links.PINNED.values())
     for name, text in {
         "conf.py": CONF + MORE_CONF,
-        "chapters/front-door.rst": CHAPTER,
+        "chapters/front-door.rst": CHAPTER + TOCTREE,
+        "chapters/storage.rst": ENDING,
+        "chapters/majorities.rst": "Quorums\n=======\n",
         "chapters/log.rst": OTHER,
         "chapters/etcd-origins.tsv": "",
         TABLE: "",
@@ -134,6 +160,15 @@ def test_a_comparison_stays_inside_its_block_and_paper_keeps_the_block(book: Pat
     folds.expand(page)
     titles = page.xpath("//div[@class='fold in-etcd']/p")
     assert [title.text_content().strip() for title in titles] == ["In etcd: Propose", "In etcd"]
+
+
+def test_the_next_link_follows_the_exercises_and_paper_has_only_the_sections(book: Path) -> None:
+    root = html.parse(book / "site/chapters/storage.html").getroot()
+    end, reference = root.get_element_by_id("exercises").itersiblings("*")
+    assert end.xpath(".//a/@href") == ["majorities.html"]
+    assert reference.xpath("section/@id") == ["symptoms", "call-path"]
+    page = pages.text_of(SimpleNamespace(page=lambda _name: root), "chapters/storage")
+    assert [one.get("id") for one in page[1:]] == ["exercises", "symptoms", "call-path"]
 
 
 def test_the_blocks_work_in_a_browser(book: Path) -> None:

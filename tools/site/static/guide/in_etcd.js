@@ -1,5 +1,6 @@
-// Opens or closes all blocks "In etcd". The reader's choice, "open" or "closed", is stored under
-// KEY for all editions. Without a choice, the blocks are closed only on the route Learn Raft.
+// Opens or closes all blocks "In etcd", and with them a chapter's block "For reference". The
+// reader's choice, "open" or "closed", is stored under KEY for all editions. Without a choice, the
+// blocks are closed only on the route Learn Raft.
 // This script runs before the first paint. Tested by pages_test/in_etcd.mjs.
 (() => {
   "use strict";
@@ -11,7 +12,7 @@
   const { attempt, read, watch } = globalThis.BOOK_PROGRESS;
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const all = (selector, parent = document) => [...parent.querySelectorAll(selector)];
-  const blocks = document.getElementsByClassName("b-in-etcd");
+  const BLOCK = ".b-in-etcd, .for-reference";
   let unsaved = null; // the choice, if the browser refuses to store it
 
   function wanted() {
@@ -23,13 +24,16 @@
   let areOpen = wanted();
   const isReturn = performance.getEntriesByType("navigation")[0]?.type !== "navigate";
   const earlier = isReturn && attempt(() => JSON.parse(sessionStorage.getItem(VISIT))[areOpen]);
-  let parsed = 0;
+  const blocks = [];
   const parser = new MutationObserver(() => {
-    for (; parsed < blocks.length; parsed++) blocks[parsed].open = earlier?.[parsed] ?? areOpen;
+    for (const block of all(BLOCK).slice(blocks.length)) {
+      block.open = earlier?.[blocks.length] ?? areOpen;
+      blocks.push(block);
+    }
   });
   parser.observe(document.documentElement, { childList: true, subtree: true });
   addEventListener("pagehide", () => {
-    const states = { [areOpen]: [...blocks].map((block) => block.open) };
+    const states = { [areOpen]: blocks.map((block) => block.open) };
     attempt(() => sessionStorage.setItem(VISIT, JSON.stringify(states)));
   });
 
@@ -48,7 +52,7 @@
     place ??= all("article :is(h1, h2, h3, p, pre, svg)").find(
       (one) => !one.closest("details:not([open])") && one.getBoundingClientRect().bottom > TOP_PX,
     );
-    const closing = areOpen ? null : place?.closest(".b-in-etcd");
+    const closing = areOpen ? null : (place?.closest(".for-reference") ?? place?.closest(".b-in-etcd"));
     place = closing ?? place ?? document.body;
     const top = Math.max(place.getBoundingClientRect().top, closing ? TOP_PX : -Infinity);
     for (const block of blocks) block.open = areOpen;
@@ -68,7 +72,7 @@
   /** Opens a linked section's blocks if it has nothing else, or if the link is about etcd. */
   function reveal({ hash, search }) {
     const target = document.getElementById(hash.slice(1));
-    target?.closest(".b-in-etcd")?.setAttribute("open", "");
+    for (const block of blocks) block.open ||= block.contains(target);
     const section = target?.matches("span:empty") ? target.parentElement : target; // a label
     if (!section?.matches("section")) return;
     const text = ":scope > :not(h2, h3, h4, section, :empty, .in-etcd-all, .b-in-etcd)";
@@ -79,7 +83,7 @@
   document.documentElement.classList.add("has-in-etcd");
   addEventListener("DOMContentLoaded", () => {
     parser.disconnect();
-    for (const block of blocks) {
+    for (const block of all(".b-in-etcd")) {
       block.insertAdjacentHTML("beforebegin", '<div class="in-etcd-all"><button></button></div>');
       block.previousSibling.addEventListener("click", ({ target }) => toggle(target));
     }

@@ -36,7 +36,9 @@
       label.textContent = page.title;
     };
   }
+  const followingInBook = document.querySelector(".next-page")?.getAttribute("href");
   const setNext = retargetable(".next-page");
+  const setOnward = retargetable(".onward a");
   const setPrevious = retargetable(".prev-page");
 
   function showRoute({ route }) {
@@ -49,11 +51,13 @@
 
     const at = order.indexOf(here);
     const home = { href: document.querySelector(".sidebar-brand").href, title: _("Home") };
-    setNext(at < 0 ? undefined : (pages.get(order[at + 1]) ?? null));
+    const next = at < 0 ? undefined : (pages.get(order[at + 1]) ?? null);
+    setNext(next);
+    setOnward(next);
     setPrevious(at < 0 ? undefined : (pages.get(order[at - 1]) ?? home));
     // The preview below a chapter describes the next chapter in the book's order.
-    for (const preview of all(".onward"))
-      preview.hidden = preview.querySelector("a").href !== all(".next-page:not([hidden])")[0]?.href;
+    for (const preview of all(".onward .preview"))
+      preview.hidden = next !== undefined && next?.href !== followingInBook;
     let status = "";
     if (at >= 0) status = _("Page {number} of {total}", { number: at + 1, total: order.length });
     else if (order.length) status = _("This page is not on your route.");

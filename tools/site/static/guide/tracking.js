@@ -56,12 +56,13 @@
   // A visitor who follows a link straight to the last sections has not read the page.
   let hasRead = isResumed || !location.hash;
   const noteReading = () => {
-    hasRead ||= document.documentElement.scrollHeight - scrollY > LAST_SCREENS * innerHeight;
+    hasRead ||= checkbox.getBoundingClientRect().top > LAST_SCREENS * innerHeight;
   };
   addEventListener("scroll", noteReading);
   addEventListener("load", noteReading);
-  new IntersectionObserver((entries) => {
+  const ends = new IntersectionObserver((entries) => {
     const isUnmarked = progress.read().finished[page] === undefined;
-    if (entries.at(-1).isIntersecting && hasRead && isUnmarked) mark(true);
-  }).observe(document.querySelector(".content > footer"));
+    if (entries.some((end) => end.isIntersecting) && hasRead && isUnmarked) mark(true);
+  });
+  for (const end of document.querySelectorAll(".chapter-end, .content > footer")) ends.observe(end);
 })();

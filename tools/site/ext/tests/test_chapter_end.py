@@ -8,7 +8,7 @@ from docutils import nodes
 
 sys.path[:0] = [str(Path(__file__).resolve().parents[1])]
 
-from bookext import next_chapter  # noqa: E402
+from bookext import chapter_end  # noqa: E402
 
 
 def page(*paragraphs):
@@ -28,7 +28,7 @@ def context(name, following):
         env=SimpleNamespace(get_doctree=PAGES.get),
     )
     values: dict[str, str] = {}
-    next_chapter._on_page_context(app, name, "page.html", values, None)
+    chapter_end._on_page_context(app, name, "page.html", values, None)
     return values.get("onward", "")
 
 
