@@ -8,6 +8,7 @@ LAYERS = {
     "digests": "whether something is still what it was",
     "locks": "one at a time, also between commands",
     "files": "written whole or not at all",
+    "processes": "the descendants of a process, and whether they are busy",
     "disk_cache": "what takes long to find out, by all that it depends on",
     "moved": "the files and C++ names that have moved since their release",
     "story": "chapters/story.toml: parts, chapters, stages, and which files are alive when",
