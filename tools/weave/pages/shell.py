@@ -21,6 +21,8 @@ LAUNCHER = "./book shell"
 NAMES = "abcde"
 INTERRUPT = "^C"
 QUESTION = re.compile(r"compares:|(success|failure) requests \(get, put, del\):")  # of `txn -i`
+# The prompt in the pages has no sockets, files or stock etcd, and cannot suspend a job.
+TERMINAL_ONLY = re.compile(r"\b(curl|cat|fill|authenticate|snapshot|kill -STOP)\b|witness|>")
 
 
 @dataclass(frozen=True)
@@ -82,12 +84,19 @@ class Session:
     def commands(self) -> list[terminal.Command]:
         return [command for block in self.blocks for command in terminal.commands(block)]
 
+    @property
+    def is_playable(self) -> bool:
+        """Whether the prompt in the pages can play it. The check `prompt-sessions` then does."""
+        needs_terminal = any(TERMINAL_ONLY.search(each.text) for each in self.commands)
+        return not (needs_terminal or self.launch.join_etcd)
+
     def as_json(self) -> dict[str, Any]:
         return {
             "chapter": self.launch.chapter,
             "prompt": self.launch.prompt,
             "members": self.launch.members,
             "joinEtcd": self.launch.join_etcd,
+            "playable": self.is_playable,
             "flags": list(self.launch.flags),
             "commands": [
                 {"text": each.text, "output": each.output, "typed": typed(each.output)}

@@ -14,6 +14,7 @@ from book.checks import (
     paper,
     player,
     prompt,
+    prompt_shell,
     pypi,
     python_tests,
     readme,
@@ -30,6 +31,8 @@ PAGES_COMPILER = (
     *("diagrams/stories", "tools/book/scenes"),
     *(*PLAYER, "package-lock.json"),
 )
+
+PROMPT_SHELL = (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "tools/drawing/language.js")
 
 
 def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
@@ -79,6 +82,21 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "package-lock.json"),
             depth=Depth.DEEP,
             has_tests=True,
+        ),
+        long_check(
+            "prompt-sessions",
+            "the prompt prints what the pages show, in every session that it offers to play",
+            prompt_shell.sessions,
+            (*PROMPT_SHELL, "chapters", "docs"),
+            needs=("prompt",),
+            has_tests=True,
+        ),
+        long_check(
+            "prompt-etcdctl",
+            "the prompt's etcdctl prints what etcdctl 3.7 prints, or says that the page lacks it",
+            prompt_shell.against_etcdctl,
+            (*PROMPT_SHELL, "tools/book/lab"),
+            needs=("prompt", LAST_BUILD),
         ),
         long_check(
             "executed",

@@ -96,6 +96,23 @@ function kinds({ pick, some, chance }) {
   ];
 }
 
+/** Commands that succeed in this order. Chance alone would not show each in every format. */
+const TOUR = [
+  ...["put t 1 --lease $lease", "put t 2 --prev-kv --ignore-lease", "get t", "watch t --rev 1"],
+  ...["lease timetolive $lease --keys", "lease keep-alive --once $lease", "lease list"],
+  ...["del t --prev-kv", "lease revoke $lease", "member list", "move-leader $id_a", "auth status"],
+  ...["endpoint health", "endpoint status", "endpoint hashkv", "alarm list", "alarm disarm"],
+  ...["member add d --learner --peer-urls $peer_d", "member update $id_d --peer-urls $peer_e"],
+  ...["member remove $id_d", "role add r", "role grant-permission r write t --prefix"],
+  ...["user add u:p", "user grant-role u r", "user get u", "user get u --detail", "user list"],
+  ...["role list", "user revoke-role u r", "role revoke-permission r t --prefix"],
+  ...["user passwd u --interactive=false <<<q", "user delete u", "role delete r"],
+];
+const tour = (format) => [
+  "etcdctl lease grant 9000",
+  ...TOUR.map((words) => `etcdctl -w ${format} ${words}`),
+];
+
 /** Commands whose order matters. An election's lease has a short TTL, so `elect` comes last. */
 const FINALE = [
   "auth enable",
@@ -134,5 +151,6 @@ export function generatedCommands(seed, count) {
     return [maybe(0.04, VARIABLES), "etcdctl", ...before, pick(all)(), maybe(0.12, MISTAKES)];
   };
   const lines = Array.from({ length: count }, () => line().filter(Boolean).join(" "));
-  return ["etcdctl lease grant 9000", ...lines, ...FINALE.map((words) => `etcdctl ${words}`)];
+  const formats = ["simple", "json", "fields", "table", "json --hex", "fields --hex"];
+  return [...formats.flatMap(tour), ...lines, ...FINALE.map((words) => `etcdctl ${words}`)];
 }

@@ -84,7 +84,6 @@ const statusFields = ([endpoint, status], flags) => [
     Leader: status.leader,
     IsLearner: status.isLearner ?? false,
     RaftIndex: status.raftIndex,
-    RaftTerm: status.raftTerm,
     RaftAppliedIndex: status.raftAppliedIndex,
     Errors: `[${(status.errors ?? []).join(" ")}]`,
     Endpoint: quote(endpoint),

@@ -1,0 +1,79 @@
+"""Compares the pages' prompt with the real etcdctl, and with the sessions that the pages show."""
+
+from __future__ import annotations
+
+import json
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from book.checks import code
+from book.checks.outcome import Context, Outcome, broken
+from book.common import process
+from book.common.paths import ROOT
+from book.lab.api import running
+from book.lab.cluster import etcds, members
+from book.lab.conformance import peers
+from book.wasm import prompt
+from weave.pages import rst, shell
+
+TESTS = prompt.FOLDER / "tests"
+SEED, COMMANDS = 1, 500
+# Each of these chapters must keep a session that the page can play.
+PLAYED = ("mvcc", "apply", "compaction", "v3-api", "leases", "membership-api", "kubernetes", "auth")
+
+
+def _node(*arguments: str | Path, **variables: str) -> process.Done:
+    env = variables | {"BOOK_SERVER": str(prompt.MODULE)}
+    return process.run(["node", *arguments], cwd=ROOT, env=env, timeout=900)
+
+
+def against_etcdctl(_: Context) -> Outcome:
+    if why := prompt.absent():
+        return Outcome(skipped=why)
+    try:
+        etcdctl = etcds.tool("etcdctl")
+    except peers.Absent as reason:
+        return Outcome(skipped=f"no etcdctl 3.7: {reason}")
+    own, added, moved = members.free_addresses(3)
+    peer_urls = {"peer_a": own.peer, "peer_d": added.peer, "peer_e": moved.peer}
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        cluster = etcds.of(code.program("raftetcd"), [own], Path(scratch), names=["a"])
+        with running.running(cluster):
+            script = (TESTS / "against_etcdctl.mjs", str(SEED), str(COMMANDS))
+            done = _node(*script, BOOK_ETCDCTL=etcdctl, client_a=own.client, **peer_urls)
+    return Outcome(passed=int(done.ok), failed=int(not done.ok), log=done.output)
+
+
+def sessions(_: Context) -> Outcome:
+    if why := prompt.absent():
+        return Outcome(skipped=why)
+    pages = sorted([*ROOT.glob("chapters/*.rst"), *ROOT.glob("docs/**/*.rst")])
+    found = [
+        (page.stem, session)
+        for page in pages
+        for session in shell.sessions(rst.read(page, ROOT).directives)
+        if session.is_playable
+    ]
+    with tempfile.TemporaryDirectory(prefix="book-") as scratch:
+        file = Path(scratch, "sessions.json")
+        file.write_text(json.dumps([session.as_json() for _, session in found]), encoding="utf-8")
+        done = _node(TESTS / "play_sessions.mjs", file)
+    if not done.ok:
+        return broken(f"the sessions did not play:\n{done.output}")
+    differences = [
+        next(_differences(session, printed), "")
+        for (_, session), printed in zip(found, json.loads(done.output), strict=True)
+    ]
+    missing = sorted(set(PLAYED) - {name for name, _ in found})
+    problems = [*filter(None, differences), *(f"{x} has no playable session" for x in missing)]
+    return Outcome(differences.count(""), len(problems), "\n".join(problems))
+
+
+def _differences(session: shell.Session, printed: list[list[str]]) -> Iterator[str]:
+    has_jobs = False
+    for command, lines in zip(session.commands, printed, strict=True):
+        has_jobs |= command.text.endswith("&")
+        if not shell.matches(command.output, lines, has_jobs):
+            remedy = "correct the page's shell, or extend TERMINAL_ONLY in weave/pages/shell.py"
+            yield str(command.error(f"in the page, the command prints {lines!r}", remedy))
