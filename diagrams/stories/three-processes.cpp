@@ -4,6 +4,7 @@
 // Links: server/server server/membership/identity.cpp rafthttp/http
 #include <gtest/gtest.h>
 
+#include <memory>
 #include <mutex>
 
 #include "fs/memory_disk.hpp"
@@ -14,10 +15,11 @@
 #include "story.hpp"
 #include "threads.hpp"
 
-// Replaces the standard library's clock, so that time passes only in `pass`. The clock
-// starts far ahead of the kernel's, so a thread that waits for a timer stays asleep.
+// The linker sends each call of steady_clock::now here, so time passes only in `pass`.
+// The clock starts far ahead of the kernel's, so a thread that waits for a timer sleeps.
 static std::atomic<csp::TimePoint> storyTime{csp::TimePoint(std::chrono::years(100))};
-csp::TimePoint std::chrono::steady_clock::now() noexcept {
+csp::TimePoint storyNow() asm("__wrap__ZNSt6chrono3_V212steady_clock3nowEv");
+csp::TimePoint storyNow() {
   return storyTime;
 }
 
@@ -70,11 +72,15 @@ class Example : public testing::Test {
                                   .hasElectionTimer = false};
     node.server = *server::Server::start(node.disk, options, node.store);
     story::settle();
-    const auto& hooks = node.server->driver_->hooks_;
-    const_cast<server::Driver::Hooks&>(hooks).send = [this](const Message& m) {
+    // The hooks are const, so they may be replaced as a whole, but not assigned to.
+    const server::Driver::Hooks* const place = &node.server->driver_->hooks_;
+    server::Driver::Hooks hooks = *place;
+    hooks.send = [this](const Message& m) {
       const std::lock_guard lock(networkLock_);
       network_.push_back(m);
     };
+    std::destroy_at(place);
+    std::construct_at(place, std::move(hooks));
     node.handle = kv::newApi(text("n", id), *node.server, node.store);
   }
 
@@ -83,7 +89,11 @@ class Example : public testing::Test {
     for (story::settle(); !network_.empty();) {
       std::ranges::stable_sort(network_, {}, &Message::from);
       for (const Message& m : std::exchange(network_, {})) {
-        isDelayed_(m) ? delayed_.push_back(m) : deliver(m);
+        if (isDelayed_(m)) {
+          delayed_.push_back(m);
+        } else {
+          deliver(m);
+        }
       }
     }
   }
@@ -95,7 +105,11 @@ class Example : public testing::Test {
 
   void deliverDelayed(raftpb::MessageType type) {
     for (const Message& m : std::exchange(delayed_, {})) {
-      m.type == type ? deliver(m) : delayed_.push_back(m);
+      if (m.type == type) {
+        deliver(m);
+      } else {
+        delayed_.push_back(m);
+      }
     }
     settle();
   }

@@ -55,6 +55,7 @@ LIBRARIES = {
     "<nghttp2/": "-lnghttp2",
     "<openssl/": "-lssl -lcrypto",
     "<zlib.h>": "-lz",
+    "storyNow()": "-Wl,--wrap=_ZNSt6chrono3_V212steady_clock3nowEv",  # replaces the steady clock
 }
 INCLUDE = re.compile(r'^#include "(.+)"', re.MULTILINE)
 LITERAL = r'"(?:[^"\\]|\\.)*"'
