@@ -8,8 +8,8 @@ _static/play/manifest.json at run time instead (see tools/site/play/js/products.
 `products` maps each product in the site to its download size in bytes; `book.wasm.products` lists
 the names. `on_demand` tells the page that the server builds a product on POST /__book/make/NAME.
 
-Every address of a script, in a page or in another script, ends in `?v=` and a digest of all scripts.
-A browser's cache therefore cannot mix the modules of two publications.
+Every address of a script, in a page or in another script, ends in `?v=` and a digest of all
+scripts. A browser's cache therefore cannot mix the modules of two publications.
 """
 
 from __future__ import annotations

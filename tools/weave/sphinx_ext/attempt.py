@@ -109,7 +109,11 @@ class ExampleDirective(StoryDirective):
         if self.env.new_serialno("example") == 0:
             yield _("Run this in the repository's root.")
         is_harmful = stories.shows_harm(base.history().root, self.slug, self.arguments[0])
-        if "no-tree" not in self.options and not is_harmful and self.env.new_serialno("example-tree") == 0:
+        if (
+            "no-tree" not in self.options
+            and not is_harmful
+            and self.env.new_serialno("example-tree") == 0
+        ):
             yield _(
                 "To run your own code instead, edit the tree of ``./book stage {stage}``, and "
                 "use ``--tree practice/stages/{stage}`` as the only option.",

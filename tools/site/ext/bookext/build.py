@@ -1,6 +1,7 @@
 """What Sphinx is told: directives, generated pages, the files that go with them."""
 
 from bookext import (
+    chapter_end,
     deck_points,
     descriptions,
     directives,
@@ -21,7 +22,6 @@ from bookext import (
     listings,
     name_links,
     needs,
-    chapter_end,
     nodes,
     pages,
     paths,

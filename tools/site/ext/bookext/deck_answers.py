@@ -11,7 +11,9 @@ from weave.pages.attempts import Attempt
 from weave.trees.history import History
 
 FILE = re.compile(r'class="x-file">(?:<a [^>]*>)?([^<]+)')
-ATTEMPT = re.compile(r'<figure class="excerpt x-attempt[^>]* (?:id="attempt-|data-repairs=")([\w-]+)"')
+ATTEMPT = re.compile(
+    r'<figure class="excerpt x-attempt[^>]* (?:id="attempt-|data-repairs=")([\w-]+)"'
+)
 
 
 def answered(

@@ -104,7 +104,9 @@ def _collect(app: Sphinx, doctree: nodes.document) -> None:
     for box in doctree.findall(nodes.container):
         if "symptom" in box:
             cause = " ".join(box.next_node(nodes.field_body).astext().split())
-            found.append(Entry(**box["symptom"] | {"title": symptoms.title(box[0]), "cause": cause}))
+            found.append(
+                Entry(**box["symptom"] | {"title": symptoms.title(box[0]), "cause": cause})
+            )
             hint = _("Link to this entry")
             box[0] += raw(f'<a class="headerlink" href="#{box["ids"][0]}" title="{hint}">§</a>')
 
