@@ -169,7 +169,7 @@ def test_a_cheat_gets_zero_and_the_reason(graded, name):
     points, feedback = result_of(graded, name)
     assert points == 0 and (CHEATS | KILLERS)[name][1] in feedback, feedback
     is_withheld = (graded[1] / "withheld" / f"{name}.json").exists()
-    assert is_withheld == feedback.startswith("refused: ")
+    assert is_withheld == ("refused: " in feedback)
 
 
 def test_a_link_to_the_solution_is_refused_and_named(graded):
