@@ -45,8 +45,9 @@ def check(_: Context) -> Outcome:
         done = run(["bash", "-c", recipe()])
         errors = [
             str(error)
-            for blocks in symptoms().values()
-            for error in terminal.check(blocks, lambda command: run(command).output)
+            for page in sorted(ROOT.glob("chapters/*.rst"))
+            for block in recipes(page)
+            for error in terminal.check(block, lambda command: run(command).output)
         ]
     if errors:
         return broken("\n".join(errors))
@@ -55,19 +56,13 @@ def check(_: Context) -> Outcome:
     return combined([compare(done.output, call_path()), etcd_recovery.check(programs)])
 
 
-def symptoms() -> dict[str, list[rst.Directive]]:
-    """Returns the blocks that run stock etcd, by the slugs of their chapters."""
-    return {
-        page.stem: blocks
-        for page in sorted(ROOT.glob("chapters/*.rst"))
-        if (blocks := list(filter(terminal.uses_etcd, rst.read(page, ROOT).directives)))
-    }
+def recipes(page: Path) -> list[rst.Directive]:
+    return [block for block in rst.read(page, ROOT).directives if block.name == "terminal"]
 
 
 def recipe() -> str:
     """Returns the commands of the map's goroutine dump, with unused ports."""
-    page = rst.read(ROOT / MAP, ROOT).directives
-    script = terminal.script(list(filter(terminal.uses_etcd, page)))
+    script = terminal.script(recipes(ROOT / MAP)[0])
     printed = set(terminal.PORT.findall(script))
     unused = dict(zip(printed, members.free_ports(len(printed))))
     return re.sub("|".join(printed), lambda port: str(unused[port[0]]), script)

@@ -88,7 +88,7 @@ def _directives() -> Iterator[rst.Directive]:
 
 def has_directive(kind: str, page: Path) -> bool:
     """A fast test that may also match inside a literal block, but never misses a directive."""
-    pattern = r"run::|shell::|terminal::(?!\s+:etcd:)" if kind == "run" else f"{kind}::"
+    pattern = "run::|shell::" if kind == "run" else f"{kind}::"
     return page.is_file() and bool(re.search(pattern, page.read_text(encoding="utf-8")))
 
 

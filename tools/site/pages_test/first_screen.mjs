@@ -5,12 +5,12 @@ import { PHONE, visitor } from "./visitor.mjs";
 const LAPTOP = { viewport: { width: 1440, height: 900 } };
 const MIN_PICTURE_PIXELS = 150;
 const TEXTS = ["h1", ".chapter-time", ".chapter-needs", ".chapter-opening ~ p"];
-/** The drawing or code of a figure, without its question, controls and caption. */
-const PICTURE = ":is(.cluster, .scene-view, .picture-view, .x-code):visible";
+/** The drawing or code of a figure or a session, without its question, controls and caption. */
+const PICTURE = ":is(.cluster, .scene-view, .picture-view, .x-code, .b-session):visible";
 
 /** Returns the bounding box of the picture in a page's first figure, once its player has loaded. */
 async function firstPicture(page) {
-  const figure = page.locator("article figure:visible").first();
+  const figure = page.locator("article :is(figure, .b-shell):visible").first();
   await page.evaluate(() => document.fonts.ready);
   const { y } = await figure.boundingBox();
   ok(y < page.viewportSize().height, `the first figure starts at ${Math.round(y)} px`);

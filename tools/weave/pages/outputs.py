@@ -25,7 +25,7 @@ from pathlib import Path
 from weave.errors import WeaveError
 from weave.files import write_if_changed
 from weave.locks import exclusive
-from weave.pages import coverage, orders, rst, shell, stage_tests, terminal, typist
+from weave.pages import coverage, orders, rst, shell, stage_tests, typist
 from weave.story import Chapter, Stage, Story
 from weave.trees import emit
 from weave.trees.cmake import same_everywhere
@@ -103,12 +103,6 @@ def _check(
                 errors.append(_differs(history, job, output))
     for page, changes in new_text.items():
         _rewrite(page, changes)
-    sessions: dict[tuple[str, str], list[rst.Directive]] = {}
-    for job in jobs:
-        if job.directive.name == "terminal":
-            sessions.setdefault((job.directive.file, job.stage.name), []).append(job.directive)
-    for (_, stage), blocks in sessions.items():
-        errors += _run_session(blocks, history.root / "build/stages" / stage)
     for job in jobs:
         if job.directive.name == "shell":
             errors += _type_session(history, job)
@@ -128,9 +122,8 @@ def _check(
 
 
 def kind_of(directive: rst.Directive) -> str:
-    """Sessions are checked with the `run` blocks, except for the recipes for stock etcd."""
-    is_ours = directive.name in ("shell", "terminal") and not terminal.uses_etcd(directive)
-    return "run" if is_ours else directive.name
+    """Sessions are checked with the `run` blocks."""
+    return "run" if directive.name == "shell" else directive.name
 
 
 def stage_name(story: Story, directive: rst.Directive) -> str:
@@ -273,8 +266,7 @@ def _programs(history: History, job: Job) -> list[str]:
     """The targets that a command needs."""
     if job.directive.name == "shell":
         return [shell.server_of(history.story, job.stage)]
-    text = job.directive.argument or "\n".join(job.directive.content)  # `terminal` has no argument
-    return re.findall(r"(?<![\w/])(?:\./)?b/(?:\w+/)*(\w+)", text)
+    return re.findall(r"(?<![\w/])(?:\./)?b/(?:\w+/)*(\w+)", job.directive.argument)
 
 
 def _prepare(history: History, stage: Stage, jobs: list[Job]) -> WeaveError | None:
@@ -339,10 +331,6 @@ def _run(history: History, job: Job) -> list[str]:
         )
     printed = _normal(out.splitlines(), history, tree)
     return _without_new_tests(printed, _normal(job.directive.content, history))
-
-
-def _run_session(blocks: list[rst.Directive], tree: Path) -> list[WeaveError]:
-    return terminal.check(blocks, lambda command: _call(command, tree, PATIENCE)[1])
 
 
 def _type_session(history: History, job: Job) -> list[WeaveError]:

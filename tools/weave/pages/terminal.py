@@ -1,6 +1,6 @@
-"""Guards the shell transcripts of the directive `terminal`, runs them, and compares their output.
+"""Guards a recipe for stock etcd, the directive `terminal`, runs it, and compares its output.
 
-A session is a list of blocks that form one script. A check runs the guard that the page prints.
+A check runs the guard that the page prints.
 """
 
 from __future__ import annotations
@@ -14,21 +14,20 @@ from weave.pages.rst import Directive
 
 PROMPT, ANY_TEXT = "$ ", "…"
 PORT = re.compile(r"(?<=127\.0\.0\.1:)\d{5}\b")
-PROGRAM = re.compile(r"(?<![\w/-])(?:b/\w+|etcd|etcdctl|etcdutl|curl|perl|python3)(?= )")
+PROGRAM = re.compile(r"(?<![\w/-])(?:etcd|etcdctl|etcdutl|curl|perl|python3)(?= )")
 SEPARATOR = "\x1e"
 PRINT_SEPARATOR = r"(status=$?; printf '\036'; exit $status)"
 TIME_LIMIT = 100  # seconds for a session
 # A new Bash has none of the reader's aliases, and `env -i` drops variables such as ETCD_WAL_DIR,
 # which would point the programs at a real cluster. Without `--foreground`, Ctrl-C would not reach a
 # session that was saved as a script. Pygments would show all that follows <<'END' as one string.
-START = 'env -i PATH="$PATH" {flag}timeout -v --foreground {seconds} bash <<"END"'
+START = 'env -i PATH="$PATH" timeout -v --foreground {seconds} bash <<"END"'
+END = "END"
 CLEAN_UP = """trap 'exec 2>&-; kill -9 $(jobs -p); wait; rm -rf "$dir"; exit' EXIT INT"""
 REQUIRE_PROGRAMS = "type {} >/dev/null || exit"
 REQUIRE_PORTS = """for port in {}; do \\
     (: </dev/tcp/127.0.0.1/$port) 2>/dev/null && \\
     echo "Port $port is in use." && exit 1; done"""
-# A later block that is pasted alone would run in the reader's shell, with the reader's variables.
-CONTINUE = "if ((in_recipe)); then  # continues the previous block"
 
 
 @dataclass
@@ -40,11 +39,6 @@ class Command:
 
     def error(self, message: str, remedy: str) -> WeaveError:
         return WeaveError(self.file, self.line, message, remedy)
-
-
-def uses_etcd(block: Directive) -> bool:
-    """Returns whether the block runs stock etcd, instead of the programs of a stage."""
-    return block.name == "terminal" and "etcd" in block.options
 
 
 def commands(block: Directive) -> list[Command]:
@@ -64,34 +58,24 @@ def commands(block: Directive) -> list[Command]:
     return found
 
 
-def session_of(block: Directive, page: Sequence[Directive]) -> list[Directive]:
-    """Returns the blocks of the page that run in one shell with `block`."""
-    return [each for each in page if (each.name, each.options) == (block.name, block.options)]
+def shown(block: Directive) -> str:
+    """Returns the text that the page shows."""
+    return "\n".join([*(PROMPT + text for text in _guard(block)), *block.content, PROMPT + END])
 
 
-def shown(blocks: Sequence[Directive], index: int) -> str:
-    """Returns the text that the page shows for one block of a session."""
-    before, after = ([PROMPT + text for text in part] for part in _guard(blocks, index))
-    return "\n".join([*before, *blocks[index].content, *after])
-
-
-def script(blocks: Sequence[Directive], after_each: Sequence[str] = ()) -> str:
+def script(block: Directive, after_each: Sequence[str] = ()) -> str:
     """Returns the commands that the page shows, with `after_each` after each of the author's."""
-    lines: list[str] = []
-    for index, block in enumerate(blocks):
-        before, after = _guard(blocks, index)
-        body = [text for command in commands(block) for text in (command.text, *after_each)]
-        lines += [*before, *body, *after]
-    return "\n".join(lines)
+    body = [text for command in commands(block) for text in (command.text, *after_each)]
+    return "\n".join([*_guard(block), *body, END])
 
 
-def check(blocks: Sequence[Directive], call: Callable[[list[str]], str]) -> list[WeaveError]:
-    """Runs the blocks in one shell. `call` runs a program, and returns all that it printed."""
+def check(block: Directive, call: Callable[[list[str]], str]) -> list[WeaveError]:
+    """Runs a recipe. `call` runs a program, and returns all that it printed."""
     try:
-        session = [command for block in blocks for command in commands(block)]
+        session = commands(block)
     except WeaveError as error:
         return [error]
-    *outputs, rest = call(["bash", "-c", script(blocks, [PRINT_SEPARATOR])]).split(SEPARATOR)
+    *outputs, rest = call(["bash", "-c", script(block, [PRINT_SEPARATOR])]).split(SEPARATOR)
     errors = [
         command.error(f"the command prints {output!r}", "correct the command or its output")
         for command, output in zip(session, outputs)
@@ -104,17 +88,14 @@ def check(blocks: Sequence[Directive], call: Callable[[list[str]], str]) -> list
     return errors
 
 
-def _guard(blocks: Sequence[Directive], index: int) -> tuple[list[str], list[str]]:
-    """Returns the commands that precede and follow one block of a session."""
-    end = ["END"] if index == len(blocks) - 1 else []
-    if index > 0:
-        return [CONTINUE], ["fi", *end]
-    text = "\n".join(command.text for block in blocks for command in commands(block))
-    start = [START.format(flag="" if end else "in_recipe=1 ", seconds=TIME_LIMIT), CLEAN_UP]
+def _guard(block: Directive) -> list[str]:
+    """Returns the commands that precede a recipe."""
+    text = "\n".join(command.text for command in commands(block))
+    start = [START.format(seconds=TIME_LIMIT), CLEAN_UP]
     for template, pattern in ((REQUIRE_PROGRAMS, PROGRAM), (REQUIRE_PORTS, PORT)):
         if found := sorted(set(pattern.findall(text))):
             start.append(template.format(" ".join(found)))
-    return start, end
+    return start
 
 
 def _matches(shown: Sequence[str], printed: Sequence[str]) -> bool:

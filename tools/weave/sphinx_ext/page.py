@@ -354,36 +354,22 @@ class RunDirective(base.WeaveDirective):
 
 
 class TerminalDirective(base.WeaveDirective):
-    """Shell commands and their output, which weave/pages/terminal.py compares."""
+    """A recipe for stock etcd and its output, which weave/pages/terminal.py compares."""
 
     has_content = True
-    option_spec = {"stage": directives.unchanged, "etcd": directives.flag}
 
     def make(self) -> list[nodes.Node]:
-        root = Path(self.env.srcdir)
-        page = rst.read(root / self.page, root).directives
+        page = self.directives()
         this = next(d for d in page if d.name == "terminal" and d.content == list(self.content))
-        session = terminal.session_of(this, page)
-        text = terminal.shown(session, session.index(this))
+        text = terminal.shown(this)
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
         block["linenos"] = False
-        box = nodes.container("", block, classes=["b-run"])
-        if "etcd" in self.options:
-            box["classes"].append("b-real-etcd")
-        if this != session[0]:
-            return [box]
-        if "etcd" in self.options:
-            note = _(
-                "Paste everything up to ``END`` into Bash, with etcd 3.7's programs on your "
-                "``PATH``. The first lines keep the commands away from your own clusters, and stop "
-                "the servers at the end or on Ctrl-C."
-            )
-        else:
-            note = _(
-                "Paste everything up to ``END`` into Bash, in the stage's tree; nothing runs "
-                "before that line. The first lines keep the commands away from your own clusters, "
-                "and stop the servers at the end or on Ctrl-C."
-            )
+        box = nodes.container("", block, classes=["b-run", "b-real-etcd"])
+        note = _(
+            "Paste everything up to ``END`` into Bash, with etcd 3.7's programs on your "
+            "``PATH``. The first lines keep the commands away from your own clusters, and stop "
+            "the servers at the end or on Ctrl-C."
+        )
         box.insert(0, nodes.paragraph("", "", *self.own(note), classes=["b-where"]))
         return [box]
 

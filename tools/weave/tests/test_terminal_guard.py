@@ -20,15 +20,15 @@ SERVER = "$ dir=$(mktemp -d); sleep 600 & echo /proc/$! $dir >new; mv new server
 LOOP = "$ retry() { until false; do sleep 0.1; done; }\n"
 
 
-def blocks_of(*transcripts):
-    page = "".join(f".. terminal::\n\n{textwrap.indent(each, '   ')}\n\n" for each in transcripts)
-    return rst.parse(page, "a.rst").directives
+def block_of(transcript):
+    page = f".. terminal::\n\n{textwrap.indent(transcript, '   ')}\n"
+    return rst.parse(page, "a.rst").directives[0]
 
 
-def copied(blocks, index):
+def copied(block):
     """Returns what sphinx-copybutton copies: the lines after a prompt or a backslash."""
     lines = []
-    for line in terminal.shown(blocks, index).splitlines():
+    for line in terminal.shown(block).splitlines():
         if line.startswith("$ ") or lines[-1].endswith("\\"):
             lines.append(line.removeprefix("$ "))
     return "\n".join(lines)
@@ -67,9 +67,7 @@ class Shell:
         os.write(self.fd, f"{keys}\n".encode())
 
     def paste_session(self, *transcripts):
-        blocks = blocks_of(*transcripts)
-        for index in range(len(blocks)):
-            self.paste(copied(blocks, index))
+        self.paste(copied(block_of("\n".join(transcripts))))
 
     def read_until(self, text):
         while text not in self.unread:
@@ -95,12 +93,10 @@ def shell(request, tmp_path):
 
 def test_the_checks_run_what_the_copy_buttons_copy():
     pages = [rst.read(page, ROOT).directives for page in ROOT.glob("chapters/*.rst")]
-    sessions = [
-        terminal.session_of(d, page) for page in pages for d in page if d.name == "terminal"
-    ]
-    assert sessions
-    for blocks in sessions:
-        assert "\n".join(copied(blocks, i) for i in range(len(blocks))) == terminal.script(blocks)
+    blocks = [d for page in pages for d in page if d.name == "terminal"]
+    assert blocks
+    for block in blocks:
+        assert copied(block) == terminal.script(block)
 
 
 def test_the_readers_variables_and_aliases_are_neither_used_nor_changed(shell, tmp_path):
@@ -146,9 +142,3 @@ def test_a_session_that_hangs_ends_with_a_message(shell, tmp_path, monkeypatch, 
     shell.paste_session(f"{SERVER}{LOOP}$ {waiting}")
     assert "sending signal TERM" in shell.finish()
     assert not any(path.exists() for path in server_paths(tmp_path))
-
-
-def test_a_later_block_does_nothing_if_it_is_pasted_alone(shell, tmp_path):
-    shell.paste(copied(blocks_of("$ true", "$ touch ran"), 1))
-    shell.finish()
-    assert not (tmp_path / "ran").exists()
