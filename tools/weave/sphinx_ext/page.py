@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import re
 from html import escape
-from pathlib import Path
 from typing import Any
 
 from docutils import nodes
@@ -14,7 +13,7 @@ from weave.cpp import lexer
 from weave.cpp.symbols import Symbol, brief
 from weave.errors import WeaveError, did_you_mean
 from weave.lint.rooms import ROOMS
-from weave.pages import breaks, coverage, measured_html, rst, terminal, times, withheld, words
+from weave.pages import breaks, coverage, measured_html, terminal, times, withheld, words
 from weave.pages.render import highlighted
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base

@@ -26,7 +26,7 @@ def test_a_route_visits_existing_pages_once_and_chapters_in_order(route):
 
 def test_eight_chapters_of_the_operators_route_reproduce_a_symptom():
     route = next(route for route in routes(STORY) if route.name == "operate")
-    chapters = [ROOT / f"{page}.rst" for page in route.pages if page.startswith("chapters/")]
+    chapters = [story.ROOT / f"{page}.rst" for page in route.pages if page.startswith("chapters/")]
     assert sum(bool(etcd_stack.recipes(page)) for page in chapters) >= 8
 
 
