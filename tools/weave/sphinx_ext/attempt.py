@@ -122,8 +122,11 @@ class ExampleDirective(StoryDirective):
 
 
 class RepairDirective(StoryDirective):
+    has_content = True
+
     def make(self) -> list[nodes.Node]:
-        """Returns an empty place, which play/js/listings/start.js fills and shows."""
+        """Returns a hidden place, to which play/js/listings/start.js adds the button. The content
+        says what the repair must do, and only the editor's panel shows it."""
         attempt = self.attempt(self.arguments[0])
         if not attempt.requires:
             problem = f"the attempt {attempt.name} requires nothing of a repair"
@@ -131,7 +134,9 @@ class RepairDirective(StoryDirective):
         if self.config.weave_withheld is not None:  # a handout has no compiler
             return []
         facts = f'id="repair-{attempt.name}" data-path="{attempt.symbol.file}"'
-        return [base.raw(f'<div class="b-repair" {facts} hidden></div>')]
+        goal = nodes.container("", classes=["b-goal"])
+        self.state.nested_parse(self.content, self.content_offset, goal)
+        return [base.raw(f'<div class="b-repair" {facts} hidden>'), goal, base.raw("</div>")]
 
 
 def setup(app: Sphinx) -> None:

@@ -216,7 +216,7 @@ export class Bench {
     else if (this.bug)
       this.#notify(
         this.bug.attempt
-          ? _("This copy has the attempt. Your own edits are kept apart.")
+          ? this.bug.goal || _("This copy has the attempt. Your own edits are kept apart.")
           : _("This copy has the deliberate bug. Your own edits are kept apart."),
       );
     else this.notice.replaceChildren();

@@ -67,6 +67,7 @@ function addButtons(listings) {
     if (!box || !invitation) continue;
     const sentence = _("Correct the attempt at {name}, and test it here.");
     const hint = make("span", {}, ...among(sentence, { name: make("code", {}, bug.name) }));
+    bug.goal = invitation.textContent.trim();
     invitation.append(opener(_("Repair it"), null, { bug, box }), hint);
     invitation.hidden = false;
   }
