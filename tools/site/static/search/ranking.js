@@ -207,8 +207,7 @@
 
   /** Of two manuals with the same task, returns etcd's, unless the query names our programs. */
   function manualFor(query, pages) {
-    const least = Math.max(MIN_TASK_SCORE, SAME_TASK * pages[0]?.task);
-    const same = pages[0]?.task ? pages.filter(({ task }) => task >= least) : [];
+    const same = pages.filter(({ task }) => pages[0].task && task >= SAME_TASK * pages[0].task);
     return same.find(({ entry }) => Boolean(entry.record.ours) === OUR_PROGRAMS.test(query));
   }
 
