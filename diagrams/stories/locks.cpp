@@ -4,6 +4,7 @@
 #include <gtest/gtest.h>
 
 #include <algorithm>
+#include <optional>
 
 #include "apply/apply.hpp"
 #include "story.hpp"
@@ -36,7 +37,7 @@ struct Queue {
     advanceTo(14);
     for (Request* each : {&bob, &cyd}) {
       join(*each);
-      wait(*each);
+      watch(*each, *readPredecessor(*each));
     }
     isTelling = true;
   }
@@ -78,34 +79,50 @@ struct Queue {
     tell(request.name, " gets the lock", holders > 1 ? ": TWO HOLDERS" : "");
   }
 
-  /// Reads the queue, and either watches the predecessor or ends the request.
-  void wait(Request& request) {
-    std::string predecessor;
-    bool exists = false;
+  /// Returns the newest key that is older than the waiter's position, if there is one.
+  std::optional<std::string> readPredecessor(const Request& waiter) const {
+    std::optional<std::string> predecessor;
     for (const mvcc::KeyValue& each : keys()) {
-      if (each.createRevision < request.rev) predecessor = each.key;
-      exists |= each.createRevision == request.rev;
+      if (each.createRevision < waiter.rev) predecessor = each.key;
     }
-    if (!predecessor.empty()) {
-      tell(request.name, " watches ", predecessor);
-      if (watchable.streams_.contains(request.lease)) watchable.close(request.lease);
-      watchable.open(request.lease);
-      watchable.ask(state.kv, request.lease,
-                    {pb::WatchCreateRequest{.key = predecessor,
-                                            .startRevision = state.kv.currentRev() + 1,
-                                            .filters = {pb::FilterType::NoPut}}});
-    } else if (exists || rule != Rule::OwnKeyIsOldest) {
-      grant(request);
-    } else {
-      tell(request.name, " fails: session is expired");
-    }
+    return predecessor;
+  }
+
+  bool ownKeyExists(const Request& request) const {
+    return std::ranges::count(keys(), request.rev, &mvcc::KeyValue::createRevision) > 0;
+  }
+
+  void watch(const Request& waiter, const std::string& key) {
+    tell(waiter.name, " watches ", key);
+    if (watchable.streams_.contains(waiter.lease)) watchable.close(waiter.lease);
+    watchable.open(waiter.lease);
+    watchable.ask(state.kv, waiter.lease,
+                  {pb::WatchCreateRequest{.key = key,
+                                          .startRevision = state.kv.currentRev() + 1,
+                                          .filters = {pb::FilterType::NoPut}}});
+  }
+
+  void fail(const Request& waiter, const char* reason) const {
+    tell(waiter.name, " fails: ", reason);
+  }
+
+  void secondRule(Request& waiter) {
+    if (const auto older = readPredecessor(waiter)) return watch(waiter, *older);
+    grant(waiter);
+  }
+
+  void thirdRule(Request& waiter) {
+    if (const auto older = readPredecessor(waiter)) return watch(waiter, *older);
+    if (!ownKeyExists(waiter)) return fail(waiter, "session is expired");
+    grant(waiter);
   }
 
   /// Lets a waiter act if its watcher has an event.
-  void wake(Request& request) {
-    for (const auto& response : watchable.take(state.kv, request.lease)) {
+  void wake(Request& waiter) {
+    for (const auto& response : watchable.take(state.kv, waiter.lease)) {
       if (response.events.empty()) continue;
-      return rule == Rule::PredecessorDeleted ? grant(request) : wait(request);
+      if (rule == Rule::PredecessorDeleted) return grant(waiter);
+      return rule == Rule::NoOlderKey ? secondRule(waiter) : thirdRule(waiter);
     }
   }
 
@@ -136,7 +153,7 @@ struct Queue {
 
   Rule rule;
   apply::State state;
-  watch::WatchableStore watchable;
+  ::watch::WatchableStore watchable;
   Request ada{"Ada", 7}, bob{"Bob", 3}, cyd{"Cyd", 9};
   bool isTelling = false;
 };
@@ -170,6 +187,46 @@ void retryThenCleanUp(Queue& queue, bool isConditional) {
   queue.tell("the first request's cleanup ",
              queue.keys().size() == 2 ? "spares" : "deletes", " printer/3");
   queue.wake(queue.cyd);
+}
+
+/// The resource that the lock protects, which is outside etcd and holds one document.
+struct StorageService {
+  bool fencedWrite(std::int64_t token, const std::string& newDocument) {
+    if (token < highestToken) return false;  // a newer holder has written
+    highestToken = token;
+    document = newDocument;
+    return true;
+  }
+
+  std::string document;
+  std::int64_t highestToken = 0;
+};
+
+/// Ada pauses between the check of her key and her second write, and loses her lease.
+/// Returns the document that the storage service holds in the end.
+std::string pauseThenWrite(bool isFenced) {
+  Queue queue;
+  StorageService storage;
+  const auto send = [&](const Request& client, const std::string& document) {
+    if (!isFenced) storage.document = document;
+    const bool isAccepted = !isFenced || storage.fencedWrite(client.rev, document);
+    queue.tell(client.name, " writes \"", document, "\"",
+               isFenced ? text(" with token ", client.rev) : "",
+               isAccepted ? "" : ": rejected");
+  };
+  send(queue.ada, "draft");
+  EXPECT_TRUE(queue.ownKeyExists(queue.ada));
+  queue.tell("Ada checks her key, finds it, and pauses");
+  queue.expire(queue.ada);
+  queue.ada.holds = false;
+  queue.wake(queue.bob);
+  EXPECT_TRUE(queue.bob.holds && !queue.ownKeyExists(queue.ada));
+  send(queue.bob, "invoice");
+  queue.tell("Ada resumes");
+  send(queue.ada, "letter");
+  say("Bob holds the lock, and the document is \"", storage.document, "\"",
+      storage.document == "invoice" ? "" : ": HIS WRITE IS LOST");
+  return storage.document;
 }
 
 TEST(Story, Locks) {
@@ -212,6 +269,14 @@ TEST(Example, DeleteIfUnchanged) {
   Queue queue;
   retryThenCleanUp(queue, true);
   EXPECT_TRUE(queue.bob.holds && !queue.cyd.holds);
+}
+
+TEST(Example, CheckThenWrite) {  // shows harm
+  EXPECT_EQ(pauseThenWrite(false), "letter");
+}
+
+TEST(Example, FencedWrite) {
+  EXPECT_EQ(pauseThenWrite(true), "invoice");
 }
 
 }  // namespace
