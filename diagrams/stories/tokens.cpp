@@ -4,6 +4,8 @@
 
 #include <gtest/gtest.h>
 
+#include <map>
+
 #include "apply/users_test.hpp"
 #include "story.hpp"
 
@@ -16,7 +18,20 @@ using apply::test::manageAs;
 const pb::InternalAuthenticateRequest kLogin{.name = "ann", .simpleToken = "kQzX"};
 const pb::AuthUserChangePasswordRequest kNewPassword{"ann", "", "bmV3"};
 
-// CompareAtUse is the rule of Tokens::userOf. DeleteAtChange bypasses that function.
+// A table that deletes a user's tokens when the member applies a new password.
+struct DeletingTable {
+  std::map<std::string, std::string> users;  // from a token to its user's name
+
+  void onLogin(const std::string& token, const std::string& name) { users[token] = name; }
+
+  void onNewPassword(const std::string& name) {
+    std::erase_if(users, [&](const auto& each) { return each.second == name; });
+  }
+
+  bool accepts(const std::string& token) const { return users.contains(token); }
+};
+
+// DeleteAtChange asks a DeletingTable, and CompareAtUse asks Tokens::userOf.
 enum class Rule { DeleteAtChange, CompareAtUse };
 
 struct Member {
@@ -38,15 +53,16 @@ struct Member {
     tokens.onEvent(event);
     if (event.kind == auth::Event::Kind::Authenticated) {
       EXPECT_EQ(tokens.issue(event), token);
-    } else if (rule == Rule::DeleteAtChange) {
-      tokens.simple_.clear();  // ann has the only token
+      deleting.onLogin(token, event.username);
+    } else if (event.kind == auth::Event::Kind::PasswordChanged) {
+      deleting.onNewPassword(event.username);
     }
   }
 
   std::string hash() const { return *state.auth->passwordHash("ann"); }
 
   bool accepts() {
-    if (rule == Rule::DeleteAtChange) return tokens.isKnown(token);
+    if (rule == Rule::DeleteAtChange) return deleting.accepts(token);
     const std::optional<auth::AuthInfo> user = tokens.userOf(token, *state.auth);
     return user && user->username == "ann";
   }
@@ -55,6 +71,7 @@ struct Member {
   Rule rule;
   apply::State state;
   etcdserver::Tokens tokens{{}, std::nullopt};
+  DeletingTable deleting;
   std::string token = "kQzX.41";
 };
 
