@@ -165,6 +165,13 @@ TEST(Example, DamagedLocal) {
 }
 
 TEST(Example, DamagedReceived) {
+  MemoryDisk intact;
+  EXPECT_FALSE(follower(intact).save({.term = 2, .commit = 90}, {}, snapshot(90, 2)));
+  const std::string found = restart(intact);
+  report("snapshot 90 is intact; a restart finds:", {found});
+  EXPECT_EQ(found, "snapshot 90/t2, term 2, commit 90")
+      << "a follower must start from an intact snapshot";
+
   for (const Index last : {5, 92}) {
     MemoryDisk disk;
     EXPECT_FALSE(
