@@ -181,29 +181,33 @@ TEST(Example, Checksum) {
   const std::string snapshot = name.substr(0, name.size() - snap::kBeside.size());
   std::string sum;
   EXPECT_FALSE(snap::addSumOfState(disk, snapshot, sum));
-  EXPECT_FALSE(snap::checkState(disk, snapshot, sum));
+  const auto check = [&](std::string_view label) {
+    const base::Error error = snap::checkState(disk, snapshot, sum);
+    say(label, error ? error.message() : "the checksum matches");
+    return error;
+  };
+  EXPECT_FALSE(check("before the flip: "));
   flipBit(**disk.open(name));
-  const base::Error error = snap::checkState(disk, snapshot, sum);
-  say("not loaded: ", error.message());
-  EXPECT_EQ(error, snap::Errc::CrcMismatch);
+  EXPECT_EQ(check("after the flip:  "), snap::Errc::CrcMismatch);
 }
 
 TEST(Example, UnknownBucket) {
+  const std::string usual = describe(fileOf(databaseAfter(2)));
+  say("without the bucket: ", usual);
+  EXPECT_EQ(usual, "colour = red, revision 3, index 2");
+
   backend::Database newer = databaseAfter(2);
   newer.buckets["future"]["row"] = "value";
   const MemoryFile file = fileOf(newer);
   Backend member;
   const base::Error error = member.restoreFile(file);
-  if (error) {
-    say("not loaded: ", error.message());
-  } else {
-    say("loaded: ", describe(member));
+  say("with the bucket:    ", error ? error.message() : describe(member));
+  if (!error) {
     const bool isKept =
         backend::load(fileOf(member.database()))->buckets.contains("future");
     say("in the member's next file, the bucket future is ", isKept ? "kept" : "missing");
   }
   EXPECT_EQ(error, bolt::Errc::Unknown);
-  EXPECT_EQ(describe(fileOf(databaseAfter(2))), "colour = red, revision 3, index 2");
 }
 
 TEST(Example, WholeStory) {
