@@ -255,6 +255,7 @@ TEST(Example, YoungFollower) {
   const std::string olderCopy = member.files().at(kSegment);
   startAll("only snapshot 200, and a power cut while saving the leader's snapshot 300:",
            member.cutPowerDuring(commit(300), {}, snapshot(300)));
+  expectRefusal("log C", logC());
 
   member.save(commit(400), {}, snapshot(400));
   Files files = member.files();
@@ -305,6 +306,10 @@ TEST(Example, WholeStory) {
     outcomes += error && filesOn(disk) == files ? "refused " : "changed ";
   }
   EXPECT_EQ(outcomes, "changed refused refused ") << "only log A can result from a crash";
+
+  MemoryDisk empty;
+  EXPECT_FALSE(server::recover(empty, 3, kSegmentBytes, logger))
+      << "a new member must start from an empty directory";
 }
 
 }  // namespace
