@@ -10,6 +10,25 @@ namespace {
 using raftpb::ConfChangeType;
 using server::MemberInfo;
 
+enum class Reply { None, HasRun, NeverRan };
+enum class Decision { Start, Retry, Exit };
+
+namespace no_objection {
+Decision decide(const std::vector<Reply>& replies) {
+  if (std::ranges::count(replies, Reply::HasRun) > 0) return Decision::Exit;
+  return Decision::Start;
+}
+}  // namespace no_objection
+
+namespace majority {
+Decision decide(const std::vector<Reply>& replies) {
+  if (std::ranges::count(replies, Reply::HasRun) > 0) return Decision::Exit;
+  const auto denials = std::ranges::count(replies, Reply::NeverRan);
+  if (denials <= std::ssize(replies) / 2) return Decision::Retry;
+  return Decision::Start;
+}
+}  // namespace majority
+
 class Example : public Drivers<Colour> {
  protected:
   // Proposes a change at member 1, as Server::changeMembers does.
@@ -36,7 +55,7 @@ class Example : public Drivers<Colour> {
     return isApplied;
   }
 
-  bool sayAnswer(NodeId peer) {
+  Reply ask(NodeId peer) {
     const auto has3Begun = [](const MemberInfo& member) {
       return member.id == 3 && (member.isPromoted || !member.clientUrls.empty());
     };
@@ -47,11 +66,11 @@ class Example : public Drivers<Colour> {
         !isUp      ? "no response"
         : hasBegun ? "3 has run"
                    : "3 has never run");
-    return hasBegun;
+    return !isUp ? Reply::None : hasBegun ? Reply::HasRun : Reply::NeverRan;
   }
 
   // Only member 1, which stays down, still has the evidence that member 3 has run.
-  void askAfterPowerCut() {
+  std::vector<Reply> askAfterPowerCut() {
     start();
     partitioned_ = 2;
     say("member 2 is partitioned; member 3 publishes its client URLs");
@@ -60,9 +79,10 @@ class Example : public Drivers<Colour> {
     loseDisk(3);
     partitioned_ = raft::kNone;
     say("power cut; member 2 returns, and member 3 asks with an empty disk");
-    EXPECT_FALSE(sayAnswer(1));
-    EXPECT_FALSE(sayAnswer(2));
+    const std::vector replies{ask(1), ask(2)};
+    EXPECT_EQ(replies, (std::vector{Reply::None, Reply::NeverRan}));
     restart(2);
+    return replies;
   }
 
   // Makes the checks of a request handler at member 1.
@@ -93,7 +113,7 @@ class Example : public Drivers<Colour> {
 
 // The mistake is the starting process's, so this run expects the harm.
 TEST_F(Example, NoObjection) {  // shows harm
-  askAfterPowerCut();
+  ASSERT_EQ(no_objection::decide(askAfterPowerCut()), Decision::Start);
   found(3);
   passTicks(50);
   say("member 3 starts; member ", driver(3).lead(), " is elected");
@@ -103,10 +123,10 @@ TEST_F(Example, NoObjection) {  // shows harm
 }
 
 TEST_F(Example, WaitForBoth) {
-  askAfterPowerCut();
+  ASSERT_EQ(majority::decide(askAfterPowerCut()), Decision::Retry);
   say("member 3 waits; member 1 returns, and member 3 asks again");
   restart(1);
-  EXPECT_TRUE(sayAnswer(1));
+  ASSERT_EQ(majority::decide({ask(1), ask(2)}), Decision::Exit);
   passTicks(50);
   say("member 3 exits; member ", driver(2).lead(), " is elected");
   say("a client reads the colour: ", application(2).value);
@@ -173,11 +193,12 @@ TEST_F(Example, OldCopy) {
 }
 
 TEST_F(Example, Whole) {
+  EXPECT_EQ(majority::decide({Reply::NeverRan, Reply::NeverRan}), Decision::Start);
   start();
   publishAndWrite();
   loseDisk(3);
   say("member 3 asks with an empty disk");
-  EXPECT_TRUE(sayAnswer(1));
+  ASSERT_EQ(majority::decide({ask(1), ask(2)}), Decision::Exit);
   request(ConfChangeAddNode, memberAt(4, 4));
   request(ConfChangeRemoveNode, memberAt(3, 3));
   request(ConfChangeAddNode, memberAt(4, 4));
