@@ -52,6 +52,7 @@ export default [
     files: ["tools/site/play/**/*.js", "tools/site/cluster/*.js", "tools/raftcheck/page/*.js"],
     languageOptions: { globals: { ...globals.browser, ...globals.worker } },
   },
+  { files: ["tools/site/prompt/js/view/*.js"], languageOptions: { globals: globals.browser } },
   {
     // Run by pages, their workers and Node.
     files: ["tools/{drawing,judge}/*.js", "tools/site/prompt/js/{,etcdctl/,shell/}*.js"],

@@ -5,9 +5,10 @@ from __future__ import annotations
 import json
 import tempfile
 from collections.abc import Iterator
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
-from book.checks import code
+from book.checks import code, weave_commands
 from book.checks.outcome import Context, Outcome, broken
 from book.common import process
 from book.common.paths import ROOT
@@ -15,12 +16,15 @@ from book.lab.api import running
 from book.lab.cluster import etcds, members
 from book.lab.conformance import peers
 from book.wasm import prompt
-from weave.pages import rst, shell
+from weave.pages import rst, shell, typist
 
 TESTS = prompt.FOLDER / "tests"
 SEED, COMMANDS = 1, 500
-# Each of these chapters must keep a session that the page can play.
-PLAYED = ("mvcc", "apply", "compaction", "v3-api", "leases", "membership-api", "kubernetes", "auth")
+# Each of these pages must keep a session that the page can play.
+PLAYED = (
+    *("try-etcd", "life-of-a-put", "mvcc", "apply", "compaction", "v3-api", "leases"),
+    *("membership-api", "kubernetes", "auth"),
+)
 
 
 def _node(*arguments: str | Path, **variables: str) -> process.Done:
@@ -45,16 +49,34 @@ def against_etcdctl(_: Context) -> Outcome:
     return Outcome(passed=int(done.ok), failed=int(not done.ok), log=done.output)
 
 
+def _all_sessions() -> Iterator[tuple[str, shell.Session]]:
+    for page in sorted([*ROOT.glob("chapters/*.rst"), *ROOT.glob("docs/**/*.rst")]):
+        for session in shell.sessions(rst.read(page, ROOT).directives):
+            yield page.stem, session
+
+
+def in_terminal(_: Context) -> Outcome:
+    """Types the sessions that are written for the page into ./book shell, which lacks `cut`."""
+    clients = [client for client in weave_commands.clients() if client]
+    if not clients:
+        return Outcome(skipped="etcdctl is not installed")
+    program = Path(code.program("raftetcd"))
+    runs = [
+        (session, program, client)
+        for _, session in _all_sessions()
+        if session.is_in_page and not any(x.text.startswith("cut ") for x in session.commands)
+        for client in clients
+    ]
+    with ThreadPoolExecutor(len(clients)) as pool:
+        results = list(pool.map(lambda run: typist.check(*run), runs))
+    errors = [str(error) for errors in results for error in errors]
+    return Outcome(results.count([]), len(errors), "\n".join(errors))
+
+
 def sessions(_: Context) -> Outcome:
     if why := prompt.absent():
         return Outcome(skipped=why)
-    pages = sorted([*ROOT.glob("chapters/*.rst"), *ROOT.glob("docs/**/*.rst")])
-    found = [
-        (page.stem, session)
-        for page in pages
-        for session in shell.sessions(rst.read(page, ROOT).directives)
-        if session.is_playable
-    ]
+    found = [(name, session) for name, session in _all_sessions() if session.is_playable]
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         file = Path(scratch, "sessions.json")
         file.write_text(json.dumps([session.as_json() for _, session in found]), encoding="utf-8")

@@ -103,12 +103,12 @@ def run_directives(kind: str, slug: str, context: Context) -> Outcome:
         if stage in stages
     }
     if any(directive.name == "shell" for directive in directives):
-        variables["WEAVE_ETCDCTL"] = os.pathsep.join(_clients())
+        variables["WEAVE_ETCDCTL"] = os.pathsep.join(clients())
     flags = ["--rewrite"] if context.rewrite else []
     return _outcome_of(len(directives), "outputs", slug, "--only", kind, *flags, **variables)
 
 
-def _clients() -> list[str]:
+def clients() -> list[str]:
     """Returns the system's etcdctl, and also the newest one if Go can build it."""
     found = [shutil.which("etcdctl") or ""]
     with suppress(peers.Absent):

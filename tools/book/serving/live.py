@@ -33,7 +33,9 @@ from weave.files import GENERATED
 SERVED = BUILD / "served"
 PAUSE_SECONDS = 3.0  # without an edit, before a full build starts
 LATER_PAGES = (f"{GENERATED}/", "source/", "slides/")  # missing from a text-only build
-PLAYER_SOURCES = ("tools/site/play/", "tools/drawing/", "tools/judge/", "diagrams/")
+PLAYER_SOURCES = (
+    *("tools/site/play/", "tools/site/prompt/js/", "tools/drawing/", "tools/judge/", "diagrams/"),
+)
 
 
 def snapshot() -> dict[str, int]:

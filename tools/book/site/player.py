@@ -33,6 +33,8 @@ MANIFEST = "manifest.json"
 SERVICE_WORKER = "sw.js"
 LIBRARIES = ("drawing", "judge")  # folders of tools/ that the scripts import
 LIBRARY_IMPORT = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(LIBRARIES)})/')
+# The prompt's scripts lie in a folder below the player's, one level nearer to what they import.
+PROMPT_IMPORT = re.compile(r'"((?:\.\./)+)\.\./(?:play/js/|\.\./(?=drawing/))')
 SCRIPT_ADDRESS = re.compile(r'"([\w./-]+\.js)"')
 # These sources import npm packages, so only their bundles can run in a browser.
 BUNDLED = ("exercises/editor.js", "exercises/zip.js", "compiler/worker.js", "compiler/runner.js")
@@ -161,6 +163,10 @@ def _sources(root: Path, exercises: list[model.Exercise]) -> dict[str, bytes]:
         paths |= {f"scenes/{path.name}": path for path in (root / "diagrams").glob(pattern)}
     paths |= {f"figures/{path.name}": path for path in (root / RECORDINGS).glob("*.json")}
     files = {name: _relocated(path) for name, path in paths.items()}
+    prompt_dir = root / "tools" / "site" / "prompt" / "js"
+    for name in _listing(prompt_dir):
+        text = (prompt_dir / name).read_text(encoding="utf-8")
+        files[f"prompt/{name}"] = PROMPT_IMPORT.sub(r'"\1', text).encode()
     files["exercises/ids.json"] = json.dumps([exercise.id for exercise in exercises]).encode()
     return files
 

@@ -42,8 +42,8 @@ def bundle(entry: Path, out: Path, others: Sequence[Path] = ()) -> None:
 
 def player_scripts() -> list[Path]:
     """All scripts of the player and of its libraries."""
-    folders = (ROOT / "tools" / name for name in ("site/play", "judge", "drawing"))
-    return [path for folder in folders for path in folder.rglob("*.js")]
+    folders = ("site/play", "site/prompt", "judge", "drawing")
+    return [path for folder in folders for path in (ROOT / "tools" / folder).rglob("*.js")]
 
 
 def _bundle(what: Path | str, out: Path, sources: list[Path]) -> None:

@@ -67,6 +67,15 @@ const VISITS = [
     },
   },
   {
+    name: "the prompt runs a Put",
+    path: "docs/try-etcd.html",
+    needs: "raftetcd.wasm.gz",
+    async does(page) {
+      await page.locator(".prompt-next").click();
+      await waitForText(page, ".prompt-output .is-out", "OK");
+    },
+  },
+  {
     name: "a scenario is judged",
     path: "chapters/talking-to-a-cluster.html",
     does: (page) => solves(page, "the-shorter-log-leads"),

@@ -7,6 +7,7 @@
 import { Firefox } from "./bidi.mjs";
 import { reader } from "./evening_hands.mjs";
 import { hasProduct } from "./manifest.mjs";
+import { runsFirstLine } from "./prompt.mjs";
 import { relays } from "./relay.mjs";
 import { longestChapters, styleFaults } from "./style_cost.mjs";
 
@@ -133,6 +134,9 @@ await check("firefox: a deliberate bug fails its test", async () => {
   const told = await firefox.run(lines, "raft-listings");
   return told.startsWith(`✗ ${BUG_TEST}`) ? "" : `it says ${words} ${told}`;
 });
+
+if (await hasProduct(root, "prompt"))
+  await check("firefox: the prompt runs a Put", () => runsFirstLine(firefox, root, PATIENCE));
 
 const roots = await relays(root);
 for (const page of longestChapters(process.env.BOOK_SITE))

@@ -26,6 +26,7 @@ import { checkNames, checkTranslatedNames } from "./names.mjs";
 import { checkOffline } from "./offline.mjs";
 import { checkOldBrowser } from "./old_browser.mjs";
 import { checkPlayer } from "./play.mjs";
+import { checkPrompt } from "./prompt.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
 import { checkSlides } from "./slides.mjs";
 import { checkTerms, checkTranslatedTerms } from "./terms.mjs";
@@ -162,6 +163,7 @@ const pages = {
   "opening page": "docs/what-raft-is-for.html",
   "opening of a part": "docs/parts/part-5.html",
   "Break it": "docs/break-it.html",
+  "Try etcd": "docs/try-etcd.html",
   teaching: "docs/teaching/index.html",
   contributing: "docs/contributing/index.html",
   search: "search.html?q=channel",
@@ -560,6 +562,7 @@ const queue = [
   checkWithoutServer,
   checkEdition,
   checkReading,
+  () => checkPrompt({ check, axe, sideways, browser, root }),
   () => checkFirstScreens({ check, browser, root }, chapters),
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,

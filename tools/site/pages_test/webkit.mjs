@@ -6,6 +6,7 @@
 import { deepEqual, match, ok } from "node:assert/strict";
 import { checker } from "./driver.mjs";
 import { reader } from "./evening_hands.mjs";
+import { runsFirstLine } from "./prompt.mjs";
 import { relays } from "./relay.mjs";
 import { exists, longestChapters, press, styleFaults } from "./style_cost.mjs";
 import { WebKit } from "./webdriver.mjs";
@@ -70,6 +71,8 @@ for (const width of [WIDE, PHONE]) {
     await tab.until(press, PATIENCE, `${leader} [data-does=power]`);
     await seen(`${leader}:not([data-node="${old}"])`);
   });
+
+  await checkAt("the prompt runs a Put", () => runsFirstLine(tab, roots.whole, PATIENCE));
 
   await checkAt("the search finds a chapter", async () => {
     await open("search.html?q=ReadIndex");

@@ -122,8 +122,9 @@ def _check(
 
 
 def kind_of(directive: rst.Directive) -> str:
-    """Sessions are checked with the `run` blocks."""
-    return "run" if directive.name == "shell" else directive.name
+    """Sessions are checked with the `run` blocks, unless they are written for the page's prompt."""
+    is_typed = directive.name == "shell" and shell.IN_PAGE not in directive.options
+    return "run" if is_typed else directive.name
 
 
 def stage_name(story: Story, directive: rst.Directive) -> str:

@@ -20,6 +20,7 @@ from weave.story import Stage, Story
 LAUNCHER = "./book shell"
 NAMES = "abcde"
 INTERRUPT = "^C"
+IN_PAGE = "in-page"
 QUESTION = re.compile(r"compares:|(success|failure) requests \(get, put, del\):")  # of `txn -i`
 # The prompt in the pages has no sockets, files or stock etcd, and cannot suspend a job.
 TERMINAL_ONLY = re.compile(r"\b(curl|cat|fill|authenticate|snapshot|kill -STOP)\b|witness|>")
@@ -90,6 +91,15 @@ class Session:
         needs_terminal = any(TERMINAL_ONLY.search(each.text) for each in self.commands)
         return not (needs_terminal or self.launch.join_etcd)
 
+    @property
+    def is_in_page(self) -> bool:
+        """Whether it is written for the page's prompt, so that the page shows no launcher."""
+        return IN_PAGE in self.blocks[0].options
+
+    @property
+    def is_open(self) -> bool:
+        return self.blocks[0].options.get(IN_PAGE) == "open"
+
     def as_json(self) -> dict[str, Any]:
         return {
             "chapter": self.launch.chapter,
@@ -97,6 +107,8 @@ class Session:
             "members": self.launch.members,
             "joinEtcd": self.launch.join_etcd,
             "playable": self.is_playable,
+            "inPage": self.is_in_page,
+            "isOpen": self.is_open,
             "flags": list(self.launch.flags),
             "commands": [
                 {"text": each.text, "output": each.output, "typed": typed(each.output)}

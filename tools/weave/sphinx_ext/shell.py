@@ -7,6 +7,7 @@ from html import escape
 from typing import Any
 
 from docutils import nodes
+from docutils.parsers.rst import directives
 
 from weave.pages import shell, terminal
 from weave.pages.words import _
@@ -21,6 +22,7 @@ class ShellDirective(base.WeaveDirective):
     optional_arguments = 1
     final_argument_whitespace = True
     has_content = True
+    option_spec = {shell.IN_PAGE: lambda value: directives.choice(value or "", ("", "open"))}
 
     def make(self) -> list[nodes.Node]:
         # Inside some directives, docutils' line numbers are approximate.
@@ -34,7 +36,7 @@ class ShellDirective(base.WeaveDirective):
             key=lambda pair: abs(pair[1].line - self.lineno),
         )
         html = "\n".join(
-            _command(command, index, session.launch.prompt)
+            _command(command, index, "$ " if session.is_in_page else session.launch.prompt)
             for index, command in enumerate(session.commands)
             if block.line <= command.line <= block.end_line
         )
@@ -44,15 +46,19 @@ class ShellDirective(base.WeaveDirective):
         return [self._launcher(session), box] if block.argument else [box]
 
     def _launcher(self, session: shell.Session) -> launcher:
+        data = json.dumps(session.as_json(), ensure_ascii=False)
+        if session.is_in_page:
+            why = _("The prompt needs JavaScript, so this page only prints the sessions.")
+            note = base.raw(f"<noscript><p>{why}</p></noscript>" if session.is_open else "")
+            return launcher("", note, classes=["b-launcher"], session=data)
         text = f"$ {session.blocks[0].argument}\n{session.launch.banner}"
         block = nodes.literal_block(text, text, language="console", classes=["b-console"])
-        note = _(
+        where = _(
             "Run this in the repository's root. Type the commands below only at its prompt, "
             "``{prompt}``, because in another shell they could change your own cluster.",
             prompt=session.launch.prompt.strip(),
         )
-        warning = nodes.paragraph("", "", *self.own(note), classes=["b-where"])
-        data = json.dumps(session.as_json(), ensure_ascii=False)
+        warning = nodes.paragraph("", "", *self.own(where), classes=["b-where"])
         return launcher("", block, warning, classes=["b-run", "b-launcher"], session=data)
 
 

@@ -92,6 +92,15 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             has_tests=True,
         ),
         long_check(
+            "prompt-terminal",
+            "the sessions that are written for the prompt print the same in ./book shell",
+            prompt_shell.in_terminal,
+            (*PROMPT_SHELL, "tools/book/shell", "chapters", "docs"),
+            needs=(LAST_BUILD,),
+            tools="chapters",
+            has_tests=True,
+        ),
+        long_check(
             "prompt-etcdctl",
             "the prompt's etcdctl prints what etcdctl 3.7 prints, or says that the page lacks it",
             prompt_shell.against_etcdctl,

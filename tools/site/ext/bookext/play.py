@@ -66,6 +66,10 @@ def page(app, pagename, templatename, context, doctree):
         app.add_js_file("play/start.js", type="module")
     if " open bugs " in context.get("body", ""):
         app.add_css_file("play/broken/broken.css")
+    if escape('"playable": true') in context.get("body", ""):  # in a session of `shell`
+        app.add_css_file("play/animation/cluster.css")
+        app.add_css_file("play/prompt/view/prompt.css")
+        app.add_js_file("play/prompt/view/start.js", type="module")
 
 
 def add_versions(app: Sphinx, name: str, template: str, context: dict[str, Any], tree: Any) -> None:

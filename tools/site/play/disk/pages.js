@@ -17,3 +17,4 @@ const STARTS = {
 
 for (const [element, start] of Object.entries(STARTS))
   if (document.querySelector(`${element}:not(:defined)`)) start();
+if (document.querySelector(".b-launcher")) import("../../prompt/js/view/start.js");

@@ -89,7 +89,7 @@ function request({ node, progress, kind, label, isReply }, count) {
   return moving(isReply ? "down" : "up", position, chip(kind, label));
 }
 
-function heading({ name, state, term, isCut, tag = isCut ? _("cut off") : "" }) {
+export function heading({ name, state, term, isCut, tag = isCut ? _("cut off") : "" }) {
   const shape = state === "down" ? POWER : badge(state || "unknown", 10, 10, 8);
   const role = state ? translated(state) : _("running");
   const hasTerm = state && state !== "down" && term !== undefined;

@@ -1,9 +1,8 @@
 // How the compiler and the packs come into the page: with progress, and from what is kept when
 // there is no network.
 
+import { gunzipped } from "../gunzip.js";
 import { Store } from "./store.js";
-
-const GZIP = [0x1f, 0x8b];
 
 /** A response's body, counted as it comes: heard(bytes). */
 function counted(response, heard) {
@@ -26,15 +25,7 @@ async function asked(address, options) {
   return response;
 }
 
-/**
- * The bytes of a file that may be compressed; some servers undo that on the way, and say so or not.
- */
-async function unpressed(response) {
-  const bytes = new Uint8Array(await response.arrayBuffer());
-  if (!GZIP.every((byte, at) => bytes[at] === byte)) return bytes;
-  const stream = new Blob([bytes]).stream().pipeThrough(new DecompressionStream("gzip"));
-  return new Uint8Array(await new Response(stream).arrayBuffer());
-}
+const unpressed = async (response) => gunzipped(await response.arrayBuffer());
 
 export class Downloads {
   constructor(store) {

@@ -1,0 +1,209 @@
+// Tests the view of the etcdctl prompt. What the commands print is tested under Node, by the checks
+// whose names start with `prompt`.
+import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { hasProduct } from "./manifest.mjs";
+import { PHONE, visitor } from "./visitor.mjs";
+
+const CHAPTER = "chapters/life-of-a-put";
+const OPEN = "Run this session in the page";
+const SEVERAL_TICKS_MS = 1200;
+
+/** A reader at the first prompt of a page. */
+function readerOf(page) {
+  const box = page.locator(".prompt").first();
+  const field = box.locator("input");
+  const sees = (selector, hasText) => box.locator(selector, { hasText }).first().waitFor();
+  const isReady = () => sees("input[placeholder^=Type]");
+  return {
+    ...{ box, field, sees, isReady },
+    press: (name) => box.getByRole("button", { name }).first().click(),
+    lines: () => box.locator(".prompt-output > div").allTextContents(),
+    async enter(line) {
+      await isReady();
+      await field.fill(line);
+      await field.press("Enter");
+      await sees(".is-typed", line);
+    },
+    async run(line) {
+      await this.enter(line);
+      await isReady();
+    },
+  };
+}
+
+async function opened({ page, go }) {
+  await go(CHAPTER);
+  await page.getByRole("button", { name: OPEN }).click();
+  const reader = readerOf(page);
+  await reader.isReady();
+  return reader;
+}
+
+/** Runs in the page. Counts the runs of the module, which traps while `isBroken` is set. */
+function observeModule() {
+  const { instantiate } = WebAssembly;
+  globalThis.runs = 0;
+  WebAssembly.instantiate = async (...given) => {
+    const instance = await instantiate(...given);
+    if (!instance.exports?.runUntil) return instance;
+    const runUntil = (time) => {
+      if (globalThis.isBroken) throw new WebAssembly.RuntimeError("unreachable");
+      globalThis.runs += 1;
+      return instance.exports.runUntil(time);
+    };
+    return { exports: { ...instance.exports, runUntil } };
+  };
+}
+
+const TESTS = {
+  async "only the button's script is fetched before the click"({ page, go }) {
+    const fetched = [];
+    page.on("request", (request) => fetched.push(new URL(request.url()).pathname));
+    const ofPrompt = () => fetched.filter((path) => /\/prompt\/.*\.js|raftetcd\.wasm/.test(path));
+    await go(CHAPTER);
+    await page.getByRole("button", { name: OPEN }).scrollIntoViewIfNeeded();
+    await page.waitForLoadState("networkidle");
+    match(ofPrompt().join(), /^[^,]*\/view\/start\.js$/);
+    await page.getByRole("button", { name: OPEN }).click();
+    await readerOf(page).isReady();
+    match(ofPrompt().join(), /raftetcd\.wasm\.gz/);
+  },
+
+  async "the cards show what a typed command did, and the arrows recall it"(visit) {
+    const reader = await opened(visit);
+    await reader.run("etcdctl put owner Bob");
+    await reader.sees("[data-member=c] li:has(.is-committed)", "put owner Bob");
+    await reader.sees("[data-member=c]", "revision 2");
+    await reader.press("Server log");
+    await reader.sees(".prompt-lines", "became leader");
+    await reader.run("echo two");
+    await reader.field.fill("draft");
+    const recalled = [];
+    for (const key of ["ArrowUp", "ArrowUp", "ArrowDown", "ArrowDown"]) {
+      await reader.field.press(key);
+      recalled.push(await reader.field.inputValue());
+    }
+    deepEqual(recalled, ["echo two", "etcdctl put owner Bob", "echo two", "draft"]);
+  },
+
+  async "Ctrl-C ends a watch, as a key and as a button"(visit) {
+    const reader = await opened(visit);
+    for (const stop of [() => reader.field.press("Control+c"), () => reader.press("Ctrl-C")]) {
+      await reader.enter("etcdctl watch color");
+      await reader.sees("input[placeholder^=Running]");
+      await stop();
+      await reader.isReady();
+      equal((await reader.lines()).at(-1), "^C");
+    }
+  },
+
+  async "a key with markup stays text"(visit) {
+    const reader = await opened(visit);
+    const key = "<img src=x onerror=alert(1)>";
+    await reader.run(`etcdctl put '${key}' 1`);
+    await reader.run("etcdctl get '<' --prefix");
+    await reader.sees("[data-member=a] li", "put");
+    equal(await reader.box.locator("img").count(), 0);
+    equal((await reader.lines()).at(-2), key);
+    match(await reader.box.locator("[data-member=a] li").last().textContent(), /<img src=x/);
+  },
+
+  async "Start again brings an empty cluster and the session's first line"(visit) {
+    const reader = await opened(visit);
+    await reader.press("Run line 1 of");
+    await reader.sees(".is-out", "OK");
+    await reader.press("Start again");
+    await reader.sees(".prompt-next", "Run line 1 of");
+    await reader.run("etcdctl get color");
+    deepEqual(await reader.lines(), ["$ etcdctl get color"]);
+  },
+
+  async "after a trap, the page says so and starts again"(visit) {
+    await visit.page.addInitScript(observeModule);
+    const reader = await opened(visit);
+    await visit.page.evaluate(() => (globalThis.isBroken = true));
+    await reader.sees("[role=alert]", "The servers have stopped");
+    await visit.page.evaluate(() => (globalThis.isBroken = false));
+    await reader.box.getByRole("alert").getByRole("button", { name: "Start again" }).click();
+    await reader.run("etcdctl put color red");
+    equal((await reader.lines()).at(-1), "OK");
+    equal(await reader.box.getByRole("alert").count(), 0);
+  },
+
+  async "an idle prompt changes only its clock, and a hidden one does not run"(visit) {
+    const { page } = visit;
+    await page.addInitScript(observeModule);
+    const reader = await opened(visit);
+    const runsInAWhile = async () => {
+      await page.waitForTimeout(SEVERAL_TICKS_MS); // for the step that has already begun
+      const before = await page.evaluate(() => globalThis.runs);
+      await page.waitForTimeout(SEVERAL_TICKS_MS);
+      return (await page.evaluate(() => globalThis.runs)) - before;
+    };
+    // A headless browser has no hidden tabs.
+    const setHidden = (value) => {
+      Object.defineProperty(document, "hidden", { value, configurable: true });
+      document.dispatchEvent(new Event("visibilitychange"));
+    };
+    await reader.box.evaluate((box) => {
+      globalThis.changed = new Set();
+      new MutationObserver((changes) => {
+        for (const { target } of changes) globalThis.changed.add(target.className);
+      }).observe(box, { subtree: true, childList: true, attributes: true });
+    });
+    const idle = await runsInAWhile();
+    ok(idle > 0 && idle < 50, `an idle prompt has run the module ${idle} times`);
+    deepEqual(await page.evaluate(() => [...globalThis.changed]), ["prompt-time"]);
+    await page.evaluate(setHidden, true);
+    equal(await runsInAWhile(), 0, "a hidden tab runs the module");
+    await page.evaluate(setHidden, false);
+    notEqual(await runsInAWhile(), 0, "the time does not resume");
+    await page.evaluate(() => scrollTo({ top: 0, behavior: "instant" }));
+    equal(await runsInAWhile(), 0, "a prompt that is out of sight runs the module");
+  },
+
+  async "print shows the sessions, and no prompt"({ page, go }) {
+    await go("docs/try-etcd");
+    await readerOf(page).isReady();
+    equal(await page.locator(".b-shell").first().isVisible(), false);
+    await page.emulateMedia({ media: "print" });
+    equal(await page.locator(".b-shell").first().isVisible(), true);
+    equal(await page.locator(".prompt-box:visible").count(), 0);
+  },
+};
+
+async function playsByTapping(visit, { axe, sideways }) {
+  const { page } = visit;
+  const reader = await opened(visit);
+  await page.locator(".b-typed", { hasText: "put color" }).tap();
+  for (const line of [2, 3, 4])
+    await reader.box.getByRole("button", { name: `Run line ${line} of`, disabled: false }).tap();
+  await reader.sees(".is-out", "blue");
+  match((await reader.lines()).join("|"), /OK\|\$ crash a\|\$ leader\|[bc] leads\..*\|color\|blue$/);
+  await reader.sees("[data-member=a].s-down");
+  await reader.press("Server log");
+  equal((await sideways(page)) || (await axe(page, ".prompt, .b-shell")), "");
+  await page.evaluate(() => (document.body.dataset.theme = "dark"));
+  equal(await axe(page, ".prompt, .b-shell", { contrastOnly: true }), "");
+}
+
+export async function checkPrompt(tools) {
+  if (!(await hasProduct(tools.root, "prompt"))) return;
+  const visit = visitor(tools);
+  for (const [name, body] of Object.entries(TESTS)) await visit(`prompt: ${name}`, body);
+  const onPhone = (given) => playsByTapping(given, tools);
+  await visit("prompt: a phone plays a session by tapping, and axe passes", onPhone, PHONE);
+}
+
+/** For Firefox and WebKit: opens a chapter's prompt, and runs the session's first line. */
+export async function runsFirstLine(tab, root, seconds) {
+  const find = (selector, isPressed) => {
+    const found = document.querySelector(selector);
+    if (isPressed) found?.click();
+    return found?.textContent;
+  };
+  await tab.goTo(`${root}${CHAPTER}.html`);
+  for (const button of [".prompt-open", ".prompt-next[aria-disabled=false]"])
+    await tab.until(find, seconds, button, true);
+  equal(await tab.until(find, seconds, ".prompt-output .is-out"), "OK");
+}
