@@ -127,7 +127,7 @@ const TESTS = {
     await reader.box.getByRole("alert").getByRole("button", { name: "Start again" }).click();
     await reader.run("etcdctl put color red");
     equal((await reader.lines()).at(-1), "OK");
-    equal(await reader.box.getByRole("alert").count(), 0);
+    equal(await reader.box.getByRole("alert").textContent(), "");
   },
 
   async "an idle prompt changes only its clock, and a hidden one does not run"(visit) {
@@ -179,7 +179,10 @@ async function playsByTapping(visit, { axe, sideways }) {
   for (const line of [2, 3, 4])
     await reader.box.getByRole("button", { name: `Run line ${line} of`, disabled: false }).tap();
   await reader.sees(".is-out", "blue");
-  match((await reader.lines()).join("|"), /OK\|\$ crash a\|\$ leader\|[bc] leads\..*\|color\|blue$/);
+  match(
+    (await reader.lines()).join("|"),
+    /OK\|\$ crash a\|\$ leader\|[bc] leads\..*\|color\|blue$/,
+  );
   await reader.sees("[data-member=a].s-down");
   await reader.press("Server log");
   equal((await sideways(page)) || (await axe(page, ".prompt, .b-shell")), "");

@@ -46,8 +46,6 @@ export class Shell {
     const founders = [...cluster.members.keys()];
     for (const name of founders) variables.set(`id_${name}`, cluster.look(name).id);
     variables.set("ENDPOINTS", founders.map(clientUrl).join()); // etcd's tutorials assume it
-    cluster.onExit = (name, _status, line) =>
-      this.say("note", _("{name} has exited: {line}", { name, line }));
     this.#readCommands();
   }
 

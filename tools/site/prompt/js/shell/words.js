@@ -74,6 +74,8 @@ async function start(names, process) {
   }
   const members = () => names.map((name) => cluster.members.get(name));
   await waitUntil(process, () => members().every((member) => member.isListening || !member.isUp));
+  for (const { name, isUp, lines } of members())
+    if (!isUp) process.note(_("{name} has exited: {line}", { name, line: lines.at(-1) }));
   return members().every((member) => member.isUp) ? 0 : 1;
 }
 

@@ -15,7 +15,9 @@ function mark({ index, term }, isCommitted) {
 
 function entry(each, commit) {
   const isCommitted = each.index <= commit;
-  const text = each.text ? make("code", { title: each.text }, each.text) : make("i", {}, _("empty"));
+  const text = each.text
+    ? make("code", { title: each.text }, each.text)
+    : make("i", {}, _("empty"));
   const state = isCommitted ? _("committed") : _("uncommitted");
   const aloud = make("span", { class: "cluster-aloud" }, state);
   return make("li", {}, mark(each, isCommitted), " ", text, " ", aloud);
@@ -32,11 +34,15 @@ class Card {
   #shown = "";
 
   constructor(name, onWord, onLines) {
-    const act = (does) => button("", () => onWord(`${this.words[does]} ${name}`), { "data-does": does });
+    const act = (does) =>
+      button("", () => onWord(`${this.words[does]} ${name}`), { "data-does": does });
     this.name = name;
     this.heading = make("p", { class: "cluster-name" });
     this.revision = make("span");
-    this.lines = button(_("Server log"), onLines, { class: "prompt-link", "aria-expanded": "false" });
+    this.lines = button(_("Server log"), onLines, {
+      class: "prompt-link",
+      "aria-expanded": "false",
+    });
     this.log = make("ol", { class: "prompt-entries", "aria-label": _("Log") });
     [this.power, this.cable] = [act("power"), act("cable")];
     this.element = make(

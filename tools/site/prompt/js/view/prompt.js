@@ -1,5 +1,5 @@
 // The open prompt: the members' cards, the console, the session's next line, and the controls.
-import { _, joinSentences, listed } from "../../../../drawing/language.js";
+import { _, joinSentences, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../../../play/js/dom.js";
 import { keep } from "../../../play/js/offline.js";
 import { Cluster, MAX_MEMORY_BYTES, clientUrl } from "../cluster.js";
@@ -164,7 +164,13 @@ export class Prompt {
     const names = listed(used.map(({ name }) => name));
     const [leader] = looks.filter(({ role }) => role === "leader").sort((x, y) => y.term - x.term);
     const leading = leader ? _("Member {name} leads.", leader) : _("No member leads.");
-    setText(this.caption, joinSentences(leading, names && _("etcdctl talks to {names}.", { names })));
+    const talking = ngettext(
+      "etcdctl talks to member {names}.",
+      "etcdctl talks to members {names}.",
+      used.length,
+      { names },
+    );
+    setText(this.caption, joinSentences(leading, names && talking));
 
     const isLost = names && used.every(({ isUp }) => !isUp);
     const other = isLost && members.find(({ isUp }) => isUp);

@@ -8,7 +8,10 @@ export const INTERRUPT = "^C";
 const stepsOf = ({ commands }) =>
   commands.flatMap(({ text, output, typed }, command) => [
     { text: text.replace(/\\\n\s*/g, ""), state: "ready", command },
-    ...typed.map((at) => ({ text: output[at], state: output[at] === INTERRUPT ? "busy" : "input" })),
+    ...typed.map((at) => ({
+      text: output[at],
+      state: output[at] === INTERRUPT ? "busy" : "input",
+    })),
   ]);
 
 export class Steps {
@@ -24,7 +27,9 @@ export class Steps {
     this.element = button(this.label, onClick, { class: "prompt-next" });
     this.element.append(" ", this.line);
     for (const printed of blocks.flatMap((block) => [...block.querySelectorAll(".b-typed")])) {
-      const at = this.#steps.findIndex(({ command }) => command === Number(printed.dataset.command));
+      const at = this.#steps.findIndex(
+        ({ command }) => command === Number(printed.dataset.command),
+      );
       const { text } = this.#steps[at];
       const run = () => {
         this.#next = at;
@@ -49,7 +54,8 @@ export class Steps {
   draw(state) {
     const steps = this.#steps;
     // The rest of a command's input is skipped if the command has ended.
-    while (state === "ready" && steps[this.#next] && steps[this.#next].state !== state) this.#next++;
+    while (state === "ready" && steps[this.#next] && steps[this.#next].state !== state)
+      this.#next++;
     const step = steps[this.#next];
     const numbers = { number: this.#next + 1, count: steps.length };
     const names = { "": _("an empty line"), [INTERRUPT]: "Ctrl-C" };
