@@ -31,8 +31,8 @@ function readerOf(page) {
   };
 }
 
-async function opened({ page, go }) {
-  await go(CHAPTER);
+async function opened({ page, go }, chapter = CHAPTER) {
+  await go(chapter);
   await page.getByRole("button", { name: OPEN }).click();
   const reader = readerOf(page);
   await reader.isReady();
@@ -95,6 +95,23 @@ const TESTS = {
       await reader.isReady();
       equal((await reader.lines()).at(-1), "^C");
     }
+  },
+
+  async "a session lets time pass until its watch prints, and then offers Ctrl-C"(visit) {
+    const reader = await opened(visit, "chapters/leases");
+    const next = reader.box.locator(
+      ".prompt-next:is([aria-disabled=false], :has-text('Your turn'))",
+    );
+    // The button changes while time passes, so one function reads and presses it.
+    const press = (button) => {
+      const text = button.textContent;
+      button.click();
+      return text;
+    };
+    let text = "";
+    while (!/Ctrl-C|Your turn/.test(text)) text = await next.evaluate(press);
+    await reader.isReady();
+    deepEqual((await reader.lines()).slice(-4), ["DELETE", "lock", "", "^C"]);
   },
 
   async "a key with markup stays text"(visit) {

@@ -7,9 +7,7 @@ import { Shell } from "../shell/shell.js";
 import { Clock } from "./clock.js";
 import { Console } from "./console.js";
 import { Members, legend } from "./members.js";
-import { INTERRUPT, Steps } from "./steps.js";
-
-const SKIP_SECONDS = 10;
+import { INTERRUPT, SKIP, Steps } from "./steps.js";
 
 function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
@@ -31,8 +29,9 @@ export class Prompt {
       this.#typeCommand(text);
       this.show();
     };
+    const onSkip = () => this.clock.skip(SKIP.seconds * 1000);
     this.console = new Console(type, keys);
-    this.steps = new Steps(session, blocks, { onLine: type, onPrinted });
+    this.steps = new Steps(session, blocks, { onLine: type, onPrinted, onSkip });
     this.cards = make("div");
     this.caption = make("span", { role: "status" });
     this.useOther = button("", () => this.#typeCommand(this.#toOther), { class: "prompt-link" });
@@ -40,11 +39,10 @@ export class Prompt {
     this.time = make("span", { class: "prompt-time" });
     this.endInput = button("Ctrl-D", keys.d);
     this.background = button(_("To the background"), keys.z);
-    const skip = () => this.clock.skip(SKIP_SECONDS * 1000);
     const bar = [
       button("Ctrl-C", keys.c),
       ...[this.endInput, this.background, this.time],
-      button(_("Let {seconds} s pass", { seconds: SKIP_SECONDS }), skip),
+      button(_("Let {seconds} s pass", SKIP), onSkip),
       button(_("Start again"), () => this.start()),
     ];
     const statement = _(
@@ -72,7 +70,7 @@ export class Prompt {
     try {
       const cluster = await Cluster.load(this.module);
       const shell = new Shell(cluster, {
-        onOutput: (line) => shell === this.#shell && this.console.print(line),
+        onOutput: (line) => shell === this.#shell && this.#print(line),
         onChange: () => shell === this.#shell && this.#drawShell(),
       });
       await shell.boot(this.session);
@@ -137,6 +135,13 @@ export class Prompt {
     if (state === "busy" && !isWaiting) this.#shell.background();
     else if (state !== "busy" && state !== "ready") this.#type(INTERRUPT);
     this.#type(text);
+  }
+
+  #print(line) {
+    this.console.print(line);
+    const hadOutput = this.steps.hasOutput;
+    this.steps.hasOutput = line.kind !== "typed";
+    if (hadOutput !== this.steps.hasOutput) this.#drawShell();
   }
 
   #drawShell() {
