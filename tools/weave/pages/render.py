@@ -81,7 +81,8 @@ def _spans(kind: Any, value: str) -> str:
 
 def _line(row: Row, old: list[str], new: list[str], classes: str, fold_comment: bool) -> str:
     if row.kind == ELIDED:
-        return f'<span class="x-line x-gap">⋯ {escape(row.text)}\n</span>'.replace("⋯ \n", "⋯\n")
+        named, text = (" x-named", f" {escape(row.text)}") if row.text else ("", "")
+        return f'<span class="x-line x-gap{named}">⋯{text}\n</span>'
     tag, css = TAGS[row.kind]
     html = new[row.new - 1] if row.new else old[row.old - 1] if row.old else ""
     numbers = (f' data-o="{row.old}"' if row.old else "") + (
