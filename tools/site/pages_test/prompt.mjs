@@ -88,7 +88,12 @@ const TESTS = {
 
   async "Ctrl-C ends a watch, as a key and as a button"(visit) {
     const reader = await opened(visit);
-    for (const stop of [() => reader.field.press("Control+c"), () => reader.press("Ctrl-C")]) {
+    const stops = [
+      () => reader.field.press("Control+c"),
+      () => reader.box.locator(".prompt-next").press("Control+c"),
+      () => reader.press("Ctrl-C"),
+    ];
+    for (const stop of stops) {
       await reader.enter("etcdctl watch color");
       await reader.sees("input[placeholder^=Running]");
       await stop();
@@ -165,12 +170,13 @@ const TESTS = {
     await reader.box.evaluate((box) => {
       globalThis.changed = new Set();
       new MutationObserver((changes) => {
-        for (const { target } of changes) globalThis.changed.add(target.className);
+        for (const { target } of changes)
+          if (!target.matches(".prompt-time")) globalThis.changed.add(target.className);
       }).observe(box, { subtree: true, childList: true, attributes: true });
     });
     const idle = await runsInAWhile();
     ok(idle > 0 && idle < 50, `an idle prompt has run the module ${idle} times`);
-    deepEqual(await page.evaluate(() => [...globalThis.changed]), ["prompt-time"]);
+    deepEqual(await page.evaluate(() => [...globalThis.changed]), []);
     await page.evaluate(setHidden, true);
     equal(await runsInAWhile(), 0, "a hidden tab runs the module");
     await page.evaluate(setHidden, false);

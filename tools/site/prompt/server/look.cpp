@@ -127,7 +127,8 @@ std::string describeEntry(const raftpb::Entry& entry) {
 
 const char* roleOf(const server::Server& server, raft::StateType state) {
   if (state == raft::StateType::StateLeader) return "leader";
-  if (state != raft::StateType::StateFollower) return "candidate";
+  if (state == raft::StateType::StateCandidate) return "candidate";
+  if (state == raft::StateType::StatePreCandidate) return "pre-candidate";
   return server.isLearner() ? "learner" : "follower";
 }
 

@@ -94,7 +94,7 @@ export function heading({ name, state, term, isCut, tag = isCut ? _("cut off") :
   const role = state ? translated(state) : _("running");
   const hasTerm = state && state !== "down" && term !== undefined;
   const words = hasTerm ? _("{state}, term {term}", { state: role, term }) : role;
-  const unbroken = escape(words).replace(/\S+ \d+$/, '<span class="cluster-term">$&</span>');
+  const unbroken = escape(words).replace(/[^\s，]+ \d+$/, '<span class="cluster-term">$&</span>');
   return `<svg width="20" height="20" aria-hidden="true">${shape}</svg><b>${escape(name)}</b>
 <span class="cluster-role">${unbroken}</span>${tag && ` <span class="cluster-tag">${escape(tag)}</span>`}`;
 }

@@ -59,7 +59,7 @@ export class Console {
     this.field.type = state === "password" ? "password" : "text";
     this.field.setAttribute("aria-label", labels[state] ?? _("Command"));
     const hints = { ready: _("Type a command, or help"), busy: _("Running. Ctrl-C stops it.") };
-    this.field.placeholder = hints[state] ?? "";
+    this.field.placeholder = hints[state] ?? labels[state] ?? "";
   }
 
   /** Scrolls once for many lines. Output leaves a reader who has scrolled up in that place. */

@@ -56,6 +56,10 @@ export class Prompt {
       make("div", { class: "cluster-bar" }, ...bar),
       make("div", { class: "cluster-foot" }, legend(), make("p", {}, statement)),
     );
+    this.element.addEventListener("keydown", ({ ctrlKey, key, target }) => {
+      const isOnButton = target.matches("button") && !String(getSelection());
+      if (ctrlKey && key === "c" && isOnButton) keys.c();
+    });
     for (const use of ["pointerdown", "keydown"])
       this.element.addEventListener(use, keep, { once: true });
     const [onTick, onHalt] = [() => this.#drawMembers(), (error) => this.#halt(error)];
