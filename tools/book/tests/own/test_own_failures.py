@@ -45,7 +45,7 @@ def test_the_next_stub_is_the_one_that_keeps_one_node_from_electing_itself(own, 
     output = printed(own, capsys, lines)
     assert output.startswith(f"Goal: one node elects itself\n✗ {ALONE}   ")
     assert output.count("yours to write") == 1 and "also stops 1 other test" in output
-    assert "elections.html#step-2-" in output and "\nNext: raft::Raft::hup in " in output
+    assert "elections.html#finished-campaign" in output and "\nNext: raft::Raft::hup in " in output
 
 
 def test_the_next_stub_follows_the_chapters_order(own, capsys):
@@ -100,7 +100,7 @@ def test_a_mark_names_a_stub_once_and_the_passages_of_its_failures():
     mark = Mark(tests, [FaultResult("Logs", 0, 1, "wrong")])
     lines = "\n".join(report.lines(milestone.for_stage(milestone.named("READY"), "LOG", "1"), mark))
     assert lines.count("yours to write") == 1 and f"✗ {ALONE}" in lines
-    assert "elections.html#step-2-" in lines and "replication.html#step-" in lines
+    assert "elections.html#finished-campaign" in lines and "replication.html#step-" in lines
 
 
 def test_a_marks_one_line_keeps_both_values_of_long_expressions():
