@@ -14,12 +14,13 @@ This is Bash, in a temporary directory. The members' files and logs are in data/
   log a [TEXT]           prints a member's last log lines, or those that contain TEXT
   retry COMMAND          repeats a command until it succeeds, at most 30 times
   authenticate USER:PW   gets a token, and sets $token
-  fill KEY COUNT         puts COUNT values of 100 kB
+  fill KEY COUNT         overwrites KEY COUNT times, with 100 kB each time
   exit                   stops the members, and deletes the directory
 
 $client_a and $peer_a are the URLs of a, and $id_a is its member ID.
 $lease is the ID from the last etcdctl lease grant.
 Ctrl-C ends a command. COMMAND & runs in the background, until kill %1.
+raftkv serves only HTTP, so use curl with it instead of etcdctl.
 END
 }
 
