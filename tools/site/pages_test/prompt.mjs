@@ -1,12 +1,13 @@
 // Tests the view of the etcdctl prompt. What the commands print is tested under Node, by the checks
 // whose names start with `prompt`.
-import { deepEqual, equal, match, notEqual, ok } from "node:assert/strict";
+import { deepEqual, equal, match, ok } from "node:assert/strict";
 import { hasProduct } from "./manifest.mjs";
 import { PHONE, visitor } from "./visitor.mjs";
 
 const CHAPTER = "chapters/life-of-a-put";
 const OPEN = "Run this session in the page";
-const SEVERAL_TICKS_MS = 1200;
+const LONGEST_PAUSE_MS = 1000; // of the prompt's clock
+const MAX_IDLE_RUNS = 100; // a step runs the module four times, so this allows 12 steps a second
 
 /** A reader at the first prompt of a page. */
 function readerOf(page) {
@@ -156,11 +157,13 @@ const TESTS = {
     const { page } = visit;
     await page.addInitScript(observeModule);
     const reader = await opened(visit);
+    const runs = () => page.evaluate(() => globalThis.runs);
+    const goesOn = async () => page.waitForFunction((old) => globalThis.runs > old, await runs());
     const runsInAWhile = async () => {
-      await page.waitForTimeout(SEVERAL_TICKS_MS); // for the step that has already begun
-      const before = await page.evaluate(() => globalThis.runs);
-      await page.waitForTimeout(SEVERAL_TICKS_MS);
-      return (await page.evaluate(() => globalThis.runs)) - before;
+      await page.waitForTimeout(2 * LONGEST_PAUSE_MS); // for the step that has already begun
+      const before = await runs();
+      await page.waitForTimeout(2 * LONGEST_PAUSE_MS);
+      return (await runs()) - before;
     };
     // A headless browser has no hidden tabs.
     const setHidden = (value) => {
@@ -175,12 +178,13 @@ const TESTS = {
       }).observe(box, { subtree: true, childList: true, attributes: true });
     });
     const idle = await runsInAWhile();
-    ok(idle > 0 && idle < 50, `an idle prompt has run the module ${idle} times`);
+    ok(idle < MAX_IDLE_RUNS, `an idle prompt has run the module ${idle} times`);
+    await goesOn();
     deepEqual(await page.evaluate(() => [...globalThis.changed]), []);
     await page.evaluate(setHidden, true);
     equal(await runsInAWhile(), 0, "a hidden tab runs the module");
     await page.evaluate(setHidden, false);
-    notEqual(await runsInAWhile(), 0, "the time does not resume");
+    await goesOn();
     await page.evaluate(() => scrollTo({ top: 0, behavior: "instant" }));
     equal(await runsInAWhile(), 0, "a prompt that is out of sight runs the module");
   },

@@ -1,16 +1,17 @@
 // Advances a cluster's simulated time at the speed of real time. While its element is out of sight
 // or the tab is hidden, the clock stops and has no timer.
 
-const IDLE_TICK_MS = 250;
-const QUICK_TICK_MS = 25; // for a second after the reader's input
-const QUICK_MS = 1000;
+const MIN_STEP_MS = 25;
 const MAX_STEP_MS = 1000; // a page that was blocked for longer does not catch up
+
+/** The pause before the next step. It grows after the reader's input, because waking costs CPU. */
+const pauseAfter = (idleMs) => Math.max(MIN_STEP_MS, Math.min(idleMs / 16, MAX_STEP_MS));
 
 export class Clock {
   #isSeen = false;
   #isRunning = false;
   #owedMs = 0;
-  #quickUntil = 0;
+  #lastInput = performance.now();
   #wake = () => {};
 
   /** `onTick()` follows each step, and `onHalt(error)` the end of the simulation. */
@@ -31,9 +32,9 @@ export class Clock {
   }
 
   /** Lets simulated time pass at full speed. */
-  skip(milliseconds = QUICK_TICK_MS) {
+  skip(milliseconds = MIN_STEP_MS) {
     this.#owedMs += milliseconds;
-    this.#quickUntil = performance.now() + QUICK_MS;
+    this.#lastInput = performance.now();
     this.#wake();
   }
 
@@ -58,7 +59,7 @@ export class Clock {
       const began = performance.now();
       await new Promise((wake) => {
         this.#wake = wake;
-        setTimeout(wake, began < this.#quickUntil ? QUICK_TICK_MS : IDLE_TICK_MS);
+        setTimeout(wake, pauseAfter(began - this.#lastInput));
       });
       this.#owedMs += Math.min(performance.now() - began, MAX_STEP_MS);
     }
