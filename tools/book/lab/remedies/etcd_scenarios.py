@@ -111,6 +111,9 @@ def forcing_drops_a_write_not_known_to_be_committed(cluster: Cluster, operator: 
     require(b"value-10" in survivor.segment.read_bytes(), "the survivor lacks write 10")
     cluster.lose_disks(lost)
     survivor.run_until("is starting a new election")
+    survivor.start()  # without a quorum, a restarted member serves no client
+    require(not operator.attempt(survivor, "running").timed_out, "saving a backup hangs")
+    survivor.stop()
     require(operator.revision(behind) < operator.revision(survivor), "the wrong member survives")
     operator.force(survivor)
     expect_kept(survivor)
