@@ -67,7 +67,10 @@ export class WebKit extends Tab {
     ]);
     const [name, port] = [`:${String(number).trim()}`, await freePort()];
     const env = { ...SETTINGS, PATH: process.env.PATH, DISPLAY: name, HOME: this.home };
-    this.browser = await this.launch("WebKitWebDriver", [`--port=${port}`], { stdio: "ignore", env });
+    this.browser = await this.launch("WebKitWebDriver", [`--port=${port}`], {
+      stdio: "ignore",
+      env,
+    });
     this.address = `http://127.0.0.1:${port}`;
     for (let attempt = 0; attempt < START_ATTEMPTS; attempt += 1) {
       if (await fetch(`${this.address}/status`).catch(() => sleep(200))) break;

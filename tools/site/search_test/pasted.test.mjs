@@ -131,10 +131,16 @@ for (const [name, form] of Object.entries(FORMS))
   });
 
 for (const [line, name] of [
-  [json({ msg: "failed to revoke lease", error: "auth: invalid auth token" }), "failed-to-revoke-lease"],
+  [
+    json({ msg: "failed to revoke lease", error: "auth: invalid auth token" }),
+    "failed-to-revoke-lease",
+  ],
   ['etcdserver: failed to revoke 4777 ("auth: invalid auth token")', "failed-to-revoke-lease"],
   [json({ msg: RETRY, error: "etcdserver: invalid auth token" }), "invalid-auth-token"],
-  ["panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only", "disallowed-v2-content"],
+  [
+    "panic: detected disallowed v2 WAL for stage --v2-deprecation=write-only",
+    "disallowed-v2-content",
+  ],
   ["flag provided but not defined: -enable-v2", "flag-not-defined"],
 ])
   test(`${line} finds the site's entry`, () =>

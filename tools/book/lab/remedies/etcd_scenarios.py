@@ -254,7 +254,8 @@ def a_failed_step_leaves_the_data_in_place(cluster: Cluster, operator: Operator)
     ]
     before = fingerprint(member.database), fingerprint(member.segment)
     for block, name, value in mistakes:
-        done = operator.attempt(member, block, **{"file": backup, "no_hash": "false", name: value})
+        values: dict[str, str | Path] = {"file": backup, "no_hash": "false", name: value}
+        done = operator.attempt(member, block, **values)
         require(not done.ok and "ready\n" not in done.output, f"{block} accepts {name}={value}")
         is_intact = all(fingerprint(next(iter(each))) == each for each in before)
         require(is_intact, f"{block} changes the data with {name}={value}")

@@ -35,7 +35,7 @@ from weave.trees.history import History
 TUTORIAL_OMISSIONS = re.compile(
     r"^\.\. toctree::\n(?:\n|   .*\n)*"  # the list of all steps
     r"|^\.\. fold::.*\n\n   \.\. evening-code:: raft\.cpp\n"  # the finished file
-    r"|^(?:Work in the editor|If you get stuck, take the solution)(?:.+\n)+",
+    r"|^(?:Work in this page|If you get stuck, take the solution)(?:.+\n)+",
     re.M,
 )
 FRONT = """:hide-toc:

@@ -68,8 +68,9 @@ SOURCES: dict[str, Source] = {}  # by page, the decks that other modules registe
 
 def source_of(pagename: str) -> Source | None:
     if found := WITH_DECK.fullmatch(pagename):
-        select = partial(_chapter_slides, found[1]) if found[1] else deck_primer.slides
-        return Source((found[1] or found[2]).replace("/", "-"), select)
+        if found[1]:
+            return Source(found[1].replace("/", "-"), partial(_chapter_slides, found[1]))
+        return Source(found[2].replace("/", "-"), deck_primer.slides)
     return SOURCES.get(pagename)
 
 

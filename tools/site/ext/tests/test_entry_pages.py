@@ -41,7 +41,8 @@ def test_the_chapter_has_its_code_its_definitions_and_the_next_promise(site):
     assert 'data-file="code/node/node.cpp"' in html
     assert "term-proposal" in (site / "_static" / "definitions.js").read_text()
     following = (ROOT / "chapters" / "one-thread-owns-everything.rst").read_text()
-    assert re.search(r":promise: (\w+ \w+)", following)[1] in html.rpartition("</article>")[2]
+    preview = html.partition('<p class="onward">')[2].partition("</p>")[0]
+    assert re.search(r":promise: (\w+ \w+)", following)[1] in preview
 
 
 def test_no_entry_page_needs_the_index_of_the_last_stage():

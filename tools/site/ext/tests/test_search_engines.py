@@ -25,6 +25,7 @@ def test_a_published_site_names_each_page_and_its_translation(tmp_path: Path) ->
     for name, text in {
         "conf.py": CONF,
         "templates/page.html": (ROOT / "tools/site/templates/page.html").read_text("utf-8"),
+        "templates/page-end.html": "",
         "index.rst": "Front\n=====\n\n.. toctree::\n\n   chapters/wal\n",
         "chapters/wal.rst": "WAL\n===\n",
     }.items():

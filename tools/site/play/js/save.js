@@ -36,7 +36,7 @@ export async function copy(text) {
 
 let hasAsked = false;
 
-/** Asks the browser not to delete the site's storage. Firefox would open a dialog, so it is not asked. */
+/** Asks the browser to keep the site's storage, unless it is Firefox, which opens a dialog. */
 export function askToPersist() {
   const { storage, userAgent } = globalThis.navigator ?? {};
   if (hasAsked || !storage?.persist || userAgent.includes("Firefox/")) return;

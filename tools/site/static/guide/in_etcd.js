@@ -52,7 +52,9 @@
     place ??= all("article :is(h1, h2, h3, p, pre, svg)").find(
       (one) => !one.closest("details:not([open])") && one.getBoundingClientRect().bottom > TOP_PX,
     );
-    const closing = areOpen ? null : (place?.closest(".for-reference") ?? place?.closest(".b-in-etcd"));
+    const closing = areOpen
+      ? null
+      : (place?.closest(".for-reference") ?? place?.closest(".b-in-etcd"));
     place = closing ?? place ?? document.body;
     const top = Math.max(place.getBoundingClientRect().top, closing ? TOP_PX : -Infinity);
     for (const block of blocks) block.open = areOpen;

@@ -9,7 +9,7 @@ export const withNewIncludes = (text, moved = {}) =>
     return now ? start + now.slice("code/".length) : line;
   });
 
-/** Whether `answersIn` omits a text of `files`, as it may if another copy of the book saved them. */
+/** Whether `answersIn` omits a text of `files`, which another copy of the book has saved. */
 export const isForeign = (files, starter, moved = {}) =>
   files instanceof Object &&
   (!answersIn(files, starter, moved).length ||
