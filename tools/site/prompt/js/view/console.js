@@ -47,7 +47,9 @@ export class Console {
     const { output } = this;
     if (!this.#isScrollDue) this.#keepEndInView(kind === "typed");
     const classes = `is-${kind}${TABLE_ROW.test(text) ? " is-table" : ""}`;
-    output.append(make("div", { class: classes }, prompt ? make("span", {}, prompt) : null, text));
+    const sign = prompt ? make("span", {}, prompt) : null;
+    // Without the break, a copy of the output would lack its empty lines.
+    output.append(make("div", { class: classes }, sign, text || make("br")));
     if (output.childElementCount > MAX_LINES) output.firstChild.remove();
     if (kind !== "typed" || !text.trim() || text === this.#history.at(-1)) return;
     this.#recalled = this.#history.push(text);
