@@ -105,7 +105,7 @@ OWN_TREE = (
     Row("./book own give code/csp/channel_core.hpp", "Copied the book's version"),
     Row("echo // mine >>practice/own/code/csp/ring.hpp && ./book own diff", r"ring\.hpp"),
     Row("./book own update", "0 files were added or changed"),
-    Row("./book own mark --seeds 1", "points", status=1),
+    Row("./book own mark --seeds 1 --baseline CHANNEL --essentials", "earned 0 %", status=1),
     Row("./book own next --anyway", "more functions are yours to write"),
     Row("./book own start short --stage ELECTION --essentials", "functions are yours to write"),
     Row(OWN_RUN, "which you have not written yet: short/code/raft/", status=1),
