@@ -98,7 +98,9 @@ def test_the_page_highlights_changed_lines_marked_lines_and_the_harm(tree):
     assert lines_of(html, "x-marked") == ["n_ += 2;", "b += 2;", "b += 3;"]
     assert lines_of(html, "hll") == ["count 0"]
     assert "Attempt 2: not the final code" in html and "add &lt;b&gt;" in html
-    assert re.search(r'id="repair-forget"[^>]* hidden>\s*<div class="b-goal.*\n<p>Keep the count', html)
+    assert re.search(
+        r'id="repair-forget"[^>]* hidden>\s*<div class="b-goal.*\n<p>Keep the count', html
+    )
 
 
 def test_a_handout_withholds_the_attempts_at_a_withheld_function(tree):
