@@ -6,7 +6,7 @@ const PAGE = "chapters/elections";
 const POPUP = ".name-popup";
 const DEFINITIONS = /\.names\.js/;
 
-const name = (page, text = "isUpToDate") =>
+const name = (page, text = "commitTo") =>
   page.locator(`a.x-name:text-is("${text}"):visible`).first();
 const code = (page) => page.locator(`${POPUP} pre`).innerText();
 const isFocused = (element) => element.evaluate((one) => one === document.activeElement);
@@ -17,13 +17,13 @@ async function hover({ page, go }) {
   await go(PAGE);
   equal(requests, 0);
   await name(page).hover();
-  match(await code(page), /bool RaftLog::isUpToDate.*return/s);
+  match(await code(page), /RaftLog::commitTo.*committed_/s);
   await page.mouse.move(0, 0);
   await page.locator(POPUP).waitFor({ state: "hidden" });
   await name(page).click();
   await page.locator(`${POPUP} a`).click();
   await page.waitForURL(/#x-/);
-  match(await page.locator(":target").innerText(), /bool RaftLog::isUpToDate/);
+  match(await page.locator(":target").innerText(), /void RaftLog::commitTo/);
   equal(requests, 1);
 }
 
@@ -41,7 +41,7 @@ async function overContents({ page, go }) {
 
 async function keyboard({ page, go }) {
   await go(PAGE);
-  const listing = page.locator("pre:has(.x-name:text-is('isUpToDate')):visible").first();
+  const listing = page.locator("pre:has(.x-name:text-is('commitTo')):visible").first();
   await listing.focus();
   await page.keyboard.press("Tab");
   equal(await page.locator(".x-name:focus").count(), 0);
@@ -64,15 +64,15 @@ async function select({ page, go }) {
   await page.mouse.down();
   await page.mouse.move(x + width - 1, y + height / 2, { steps: 4 });
   await page.mouse.up();
-  equal(await page.evaluate(() => String(getSelection())), "isUpToDate");
+  equal(await page.evaluate(() => String(getSelection())), "commitTo");
   await page.mouse.click(0, 0);
   await name(page).dblclick();
-  equal(await page.evaluate(() => String(getSelection())), "isUpToDate");
+  equal(await page.evaluate(() => String(getSelection())), "commitTo");
 }
 
 async function tap({ page, go }) {
   await go(PAGE);
-  for (const text of ["isUpToDate", "Message"]) {
+  for (const text of ["commitTo", "Message"]) {
     await name(page, text).tap();
     const { x, y, width, height } = await page.locator(POPUP).boundingBox();
     ok(x >= 0 && x + width <= 390 && y >= 0 && y + height <= 844, text);
@@ -112,7 +112,7 @@ async function retry({ page, go }) {
   match(await page.locator(POPUP).innerText(), /could not be loaded/);
   await page.keyboard.press("Escape");
   await name(page).click();
-  match(await code(page), /isUpToDate/);
+  match(await code(page), /commitTo/);
 }
 
 async function offline({ page, context, go }) {
@@ -121,13 +121,13 @@ async function offline({ page, context, go }) {
   await page.waitForFunction(() => globalThis.BOOK_NAMES);
   await context.setOffline(true);
   await name(page).click();
-  match(await code(page), /isUpToDate/);
+  match(await code(page), /commitTo/);
 }
 
 async function plainLink({ page, go }) {
   await go(PAGE);
   await name(page).click();
-  match(await page.locator(":target").innerText(), /bool RaftLog::isUpToDate/);
+  match(await page.locator(":target").innerText(), /void RaftLog::commitTo/);
 }
 
 export async function checkNames(tools) {

@@ -9,9 +9,8 @@ const OPEN = "Run this session in the page";
 const LONGEST_PAUSE_MS = 1000; // of the prompt's clock
 const MAX_IDLE_RUNS = 100; // a step runs the module four times, so this allows 12 steps a second
 
-/** A reader at the first prompt of a page. */
-function readerOf(page) {
-  const box = page.locator(".prompt").first();
+/** A reader at one prompt of a page, by default the first. */
+function readerOf(page, box = page.locator(".prompt").first()) {
   const field = box.locator("input");
   const sees = (selector, hasText) => box.locator(selector, { hasText }).first().waitFor();
   const isReady = () => sees("input[placeholder^=Type]");
@@ -103,8 +102,11 @@ const TESTS = {
     }
   },
 
-  async "a session lets time pass until its watch prints, and then offers Ctrl-C"(visit) {
-    const reader = await opened(visit, "chapters/leases");
+  async "a session lets time pass until its watch prints, and then offers Ctrl-C"({ page, go }) {
+    await go("docs/try-etcd");
+    const section = page.locator("#a-watch-after-a-compaction");
+    await section.getByRole("button", { name: OPEN }).click();
+    const reader = readerOf(page, section.locator(".prompt"));
     const next = reader.box.locator(
       ".prompt-next:is([aria-disabled=false], :has-text('Your turn'))",
     );
@@ -117,7 +119,7 @@ const TESTS = {
     let text = "";
     while (!/Ctrl-C|Your turn/.test(text)) text = await next.evaluate(press);
     await reader.isReady();
-    deepEqual((await reader.lines()).slice(-4), ["DELETE", "lock", "", "^C"]);
+    deepEqual((await reader.lines()).slice(-4), ["PUT", "color", "green", "^C"]);
   },
 
   async "a key with markup stays text"(visit) {

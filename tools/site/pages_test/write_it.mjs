@@ -238,7 +238,7 @@ export async function checkWriteItEditors(tools) {
   await visitor(tools)("write it: Run does not show the answer's file", async ({ page, go }) => {
     await turnOn(page);
     await go("chapters/snapshot-files");
-    await page.locator("details:has(.b-run) > summary").first().click();
+    await page.locator("details:not([open]):has(.b-run) > summary").first().click();
     await page.locator(".b-run .listing-open:visible").first().click();
     const editor = page.locator("raft-listings .cm-content");
     await editor.waitFor({ state: "attached", timeout: TIMEOUT_MS });
