@@ -102,22 +102,14 @@ const TESTS = {
     }
   },
 
-  async "a session lets time pass until its watch prints, and then offers Ctrl-C"({ page, go }) {
+  async "a session offers Ctrl-C as the line that ends its watch"({ page, go }) {
     await go("docs/try-etcd");
     const section = page.locator("#a-watch-after-a-compaction");
     await section.getByRole("button", { name: OPEN }).click();
     const reader = readerOf(page, section.locator(".prompt"));
-    const next = reader.box.locator(
-      ".prompt-next:is([aria-disabled=false], :has-text('Your turn'))",
-    );
-    // The button changes while time passes, so one function reads and presses it.
-    const press = (button) => {
-      const text = button.textContent;
-      button.click();
-      return text;
-    };
-    let text = "";
-    while (!/Ctrl-C|Your turn/.test(text)) text = await next.evaluate(press);
+    for (let line = 1; line <= 6; line++) await reader.press(`Run line ${line} of 7`);
+    await reader.sees(".is-out", "green");
+    await reader.press("Run line 7 of 7");
     await reader.isReady();
     deepEqual((await reader.lines()).slice(-4), ["PUT", "color", "green", "^C"]);
   },

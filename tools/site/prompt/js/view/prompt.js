@@ -7,7 +7,9 @@ import { Shell } from "../shell/shell.js";
 import { Clock } from "./clock.js";
 import { Console } from "./console.js";
 import { Members, legend } from "./members.js";
-import { INTERRUPT, SKIP, Steps } from "./steps.js";
+import { INTERRUPT, Steps } from "./steps.js";
+
+const SKIP = { seconds: 10 };
 
 function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
@@ -29,9 +31,8 @@ export class Prompt {
       this.#typeCommand(text);
       this.show();
     };
-    const onSkip = () => this.clock.skip(SKIP.seconds * 1000);
     this.console = new Console(type, keys);
-    this.steps = new Steps(session, blocks, { onLine: type, onPrinted, onSkip });
+    this.steps = new Steps(session, blocks, { onLine: type, onPrinted });
     this.cards = make("div");
     this.caption = make("span", { role: "status" });
     this.useOther = button("", () => this.#typeCommand(this.#toOther), { class: "prompt-link" });
@@ -42,7 +43,7 @@ export class Prompt {
     const bar = [
       button("Ctrl-C", keys.c),
       ...[this.endInput, this.background, this.time],
-      button(_("Let {seconds} s pass", SKIP), onSkip),
+      button(_("Let {seconds} s pass", SKIP), () => this.clock.skip(SKIP.seconds * 1000)),
       button(_("Start again"), () => this.start()),
     ];
     const statement = _(
@@ -74,7 +75,7 @@ export class Prompt {
     try {
       const cluster = await Cluster.load(this.module);
       const shell = new Shell(cluster, {
-        onOutput: (line) => shell === this.#shell && this.#print(line),
+        onOutput: (line) => shell === this.#shell && this.console.print(line),
         onChange: () => shell === this.#shell && this.#drawShell(),
       });
       await shell.boot(this.session);
@@ -139,13 +140,6 @@ export class Prompt {
     if (state === "busy" && !isWaiting) this.#shell.background();
     else if (state !== "busy" && state !== "ready") this.#type(INTERRUPT);
     this.#type(text);
-  }
-
-  #print(line) {
-    this.console.print(line);
-    const hadOutput = this.steps.hasOutput;
-    this.steps.hasOutput = line.kind !== "typed";
-    if (hadOutput !== this.steps.hasOutput) this.#drawShell();
   }
 
   #drawShell() {

@@ -3,7 +3,6 @@ import { _ } from "../../../../drawing/language.js";
 import { button, make } from "../../../play/js/dom.js";
 
 export const INTERRUPT = "^C";
-export const SKIP = { seconds: 10 };
 
 /** Returns what the reader types, each line with the state in which the shell expects it. */
 const stepsOf = ({ commands }) =>
@@ -11,26 +10,20 @@ const stepsOf = ({ commands }) =>
     { text: text.replace(/\\\n\s*/g, ""), state: "ready", command },
     ...typed.map((at) => ({
       text: output[at],
-      ...(output[at] === INTERRUPT ? { state: "busy", followsOutput: at > 0 } : { state: "input" }),
+      state: output[at] === INTERRUPT ? "busy" : "input",
     })),
   ]);
 
 export class Steps {
   #steps;
   #next = 0;
-  /** Whether the last line in the console is output, and not what the reader typed. */
-  hasOutput = false;
 
-  /**
-   * `onLine(text)` types a line, and `onPrinted(text)` a command that was tapped in `blocks`.
-   * `onSkip()` lets time pass while the next line is a Ctrl-C that would come too early.
-   */
-  constructor(session, blocks, { onLine, onPrinted, onSkip }) {
+  /** `onLine(text)` types a line, and `onPrinted(text)` a command that was tapped in `blocks`. */
+  constructor(session, blocks, { onLine, onPrinted }) {
     this.#steps = stepsOf(session);
     this.label = make("span");
     this.line = make("code");
-    const onClick = () =>
-      this.isDue && (this.isEarly ? onSkip() : onLine(this.#steps[this.#next].text));
+    const onClick = () => this.isDue && onLine(this.#steps[this.#next].text);
     this.element = button(this.label, onClick, { class: "prompt-next" });
     this.element.append(" ", this.line);
     for (const printed of blocks.flatMap((block) => [...block.querySelectorAll(".b-typed")])) {
@@ -70,9 +63,5 @@ export class Steps {
     this.element.setAttribute("aria-disabled", !this.isDue); // `disabled` would lose the focus
     this.label.textContent = step ? _("Run line {number} of {count}", numbers) : _("Your turn");
     this.line.textContent = step ? (names[step.text] ?? step.text) : _("Type any command above.");
-    this.isEarly = this.isDue && step.followsOutput && !this.hasOutput;
-    if (!this.isEarly) return;
-    this.label.textContent = _("Let {seconds} s pass", SKIP);
-    this.line.textContent = _("No output yet.");
   }
 }
