@@ -357,6 +357,7 @@ def new_name_and_address(sandbox: Sandbox, program: str) -> None:
 def one_member_restored(sandbox: Sandbox, program: str) -> None:
     """The first advice must not lead to a second cluster beside the running one."""
     one, two, three = sandbox.filled(program, size=3)
+    _await_publication([one, two, three])  # only then do the peers know that `three` has run
     backup = sandbox.backup(one)
     three.end(signal.SIGKILL)
     alone = sandbox.member(program, "four", three.folder.name)
