@@ -8,10 +8,11 @@ import re
 import select
 import shlex
 import subprocess
+import tempfile
 import termios
 import time
-from collections.abc import Callable, Mapping, Sequence
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager, suppress
 from pathlib import Path
 
 from weave import processes
@@ -114,14 +115,21 @@ class Terminal:
         return "\n".join(printed()).strip("\n").splitlines()
 
 
+@contextmanager
+def _environment(etcdctl: str) -> Iterator[dict[str, str]]:
+    """Puts the client on the PATH without its neighbours, one of which may be named etcd."""
+    with tempfile.TemporaryDirectory(prefix="book-") as folder:
+        if etcdctl:
+            Path(folder, "etcdctl").symlink_to(etcdctl)
+        yield os.environ | {"PATH": folder + os.pathsep + os.environ["PATH"]}
+
+
 def check(session: shell.Session, program: Path, etcdctl: str = "") -> list[WeaveError]:
     """Types a session at `program`, up to its first difference. `etcdctl` is the client's path."""
     first = session.blocks[0]
     launcher = [str(ROOT / "book"), "shell", f"--program={program}"]
     launcher += shlex.split(first.argument)[2:]
-    path = [str(Path(etcdctl).parent)] if etcdctl else []
-    env = os.environ | {"PATH": os.pathsep.join([*path, os.environ["PATH"]])}
-    with Terminal(launcher, env, session.launch.prompt) as terminal:
+    with _environment(etcdctl) as env, Terminal(launcher, env, session.launch.prompt) as terminal:
         if not terminal.wait(terminal.has_prompt) or session.launch.banner not in terminal.screen:
             message = f"the launcher prints {terminal.screen!r}"
             return [WeaveError(first.file, first.line, message, "correct the launcher")]
