@@ -39,7 +39,7 @@ const PAGES = {
   "a recording": "chapters/channels.html",
   playground: "docs/playground.html",
 };
-const CLUSTERS = "chapters/elections.html"; // it has three
+const CLUSTERS = "chapters/elections.html"; // it has three outside the folds
 
 /** A browser that has seen the book as often as its profile. */
 async function browser(body, profile) {
@@ -122,6 +122,9 @@ const step = (path) =>
 const frames = (speed, together) =>
   cold(async (page) => {
     await page.goto(root + CLUSTERS);
+    await page.evaluate(() =>
+      document.querySelectorAll("details figure.scene").forEach((folded) => folded.remove()),
+    );
     if (together) {
       await page.setViewportSize({ width: 1280, height: 2200 });
       await page.evaluate(() =>
