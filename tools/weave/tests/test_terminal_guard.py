@@ -17,7 +17,8 @@ from weave.pages import rst, terminal
 ROOT = Path(__file__).parents[3]
 # Starts a server that ignores SIGINT, as every background job of a script does.
 SERVER = "$ dir=$(mktemp -d); sleep 600 & echo /proc/$! $dir >new; mv new server\n"
-LOOP = "$ retry() { until false; do sleep 0.1; done; }\n"
+# Bash can miss a Ctrl-C that arrives just as its child exits, so the test presses it in mid-sleep.
+LOOP = "$ retry() { until false; do sleep 2; done; }\n"
 
 
 def block_of(transcript):
