@@ -19,7 +19,8 @@ from itertools import islice
 from pathlib import Path
 from typing import Any
 
-from book.grading.handed_in import MAX_FILE_BYTES
+from book.common.saved import printable
+from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 
 MAX_FILES = 10_000  # the maximum number of files in an archive
@@ -74,7 +75,16 @@ def unpack(file: Path, root: Path) -> list[str]:
         raise InvalidSubmission(
             f"{file.name} can't be unpacked: {error}", "ask the student to submit it again"
         ) from None
-    return repeated
+    return [path for path in repeated if not any(map(is_junk_file, path.split("/")))]
+
+
+def unpack_unambiguous(file: Path, root: Path) -> None:
+    """Like `unpack`, but rejects an archive that has two versions of a file."""
+    if repeated := unpack(file, root):
+        raise InvalidSubmission(
+            printable(f"{file.name} has {repeated[0]} twice, with different contents"),
+            "create a new archive that has only the version you want",
+        )
 
 
 def _too_large(file: Path) -> InvalidSubmission:

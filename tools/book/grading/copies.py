@@ -79,11 +79,10 @@ class Work:
                 raise InvalidSubmission(
                     f"{label} was not unpacked", f"submit at most {MAX_ARCHIVES} archives"
                 )
-            repeated = archives.unpack(archive, root)
+            paths = archives.unpack(archive, root)
         except InvalidSubmission as error:
             self.broken.append(str(error))
             return
-        paths = [path for path in repeated if not any(map(is_junk_file, path.split("/")))]
         if paths:
             names = ", ".join(sorted(set(paths))[:3])
             problem = f"{label or archive.name} has {names} twice, with different contents"

@@ -59,7 +59,7 @@ class Submission:
         root = self.path
         if is_archive(self.path):
             root = scratch / "submitted"
-            archives.unpack(self.path, root)
+            archives.unpack_unambiguous(self.path, root)
         try:
             yield _practice(root, exercises)
         finally:

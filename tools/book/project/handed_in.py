@@ -58,7 +58,7 @@ def read(path: Path, stage: Stage | None) -> Tree:
         if not archives.is_archive(path) or not path.is_file():
             return read_tree(_root(path, shown(path)), stage)
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-            archives.unpack(path, Path(scratch))
+            archives.unpack_unambiguous(path, Path(scratch))
             return read_tree(_root(Path(scratch), shown(path)), stage)
     except OSError as error:
         reason = f"{shown(error.filename or path)} can't be read: {error.strerror}"

@@ -9,6 +9,7 @@ from book.common.refusal import Refusal
 from book.exercises import loop, model, progress
 from book.grading import copies
 from book.grading.submissions import find
+from book.project import handed_in
 from book.tests.samples import hunt_toml
 from book.work import archive
 
@@ -125,4 +126,16 @@ def test_an_invalid_archive_changes_nothing(hunt, tmp_path, capsys):
     page(tmp_path / "half.zip", answer="broken invariant: X\n")
     archive.read(tmp_path / "half.zip")
     assert "was not imported" in capsys.readouterr().err
+    assert not hunt.workspace.exists()
+
+
+@pytest.mark.filterwarnings("ignore:Duplicate name")
+@pytest.mark.parametrize("read", [archive.read, lambda file: handed_in.read(file, None)])
+def test_a_zip_with_two_versions_of_a_file_is_refused(hunt, tmp_path, read):
+    file = tmp_path / "work.zip"
+    with zipfile.ZipFile(file, "w") as zipped:
+        for text in ("// first\n", "// second\n"):
+            zipped.writestr(f"practice/{ID}/{CODE}", text)
+    with pytest.raises(Refusal, match=f"{CODE} twice"):
+        read(file)
     assert not hunt.workspace.exists()
