@@ -77,10 +77,9 @@ def every_stage(_: Context) -> Outcome:
 
 def released_trees(_: Context) -> Outcome:
     """Runs trees that the tools of earlier releases have created."""
+    commits = older.SINCE_SECOND[older.SINCE_SECOND.index(older.SIXTH) :]
     return combined(
-        _released(commit, stage)
-        for commit in (older.SIXTH, older.SEVENTH, older.EIGHTH, older.NINTH, older.TENTH)
-        for stage in ("ELECTION", "COMMIT", "READY")
+        _released(commit, stage) for commit in commits for stage in ("ELECTION", "COMMIT", "READY")
     )
 
 
