@@ -135,6 +135,13 @@ export class Cluster {
     this.#launch(name, initialCluster ? joining : (this.#startFlags.get(name) ?? []));
   }
 
+  /** Gives a member that is down an empty disk. */
+  erase(name) {
+    if (this.members.get(name)?.isUp) throw new Error(`${name} is running`);
+    this.#looks.delete(name);
+    this.#order("erase", name);
+  }
+
   /** Sends SIGTERM. The member is down when `isUp` has become false. */
   stop(name) {
     if (this.members.get(name)?.isListening) this.look(name);

@@ -47,6 +47,7 @@ void carryOut(const nlohmann::json& order) {
     machine.isCut = order["isCut"];
     networkChanged();
   } else if (process == nullptr) {
+    if (what == "erase") machine.disk = {};
     if (what == "start") startProcess(machine, order["arguments"]);
     if (what == "open") tell({{"is", "refused"}, {"call", order["call"]}});
   } else if (what == "stop") {

@@ -122,8 +122,9 @@ const FINALE = [
     "lock m --ttl 9000",
     "lock m --ttl 9000 -- sh -c 'echo $ETCD_LOCK_REV'",
     "lock m --ttl 9000 false",
+    "lock m --ttl 9000 -- grep hi <<<hi",
   ],
-  ...["watch foo --rev 99999", "watch b a", "watch foo --", "watch -i <<<nope"],
+  ...["watch foo --rev 99999", "watch b a", "watch foo --", "watch -i <<<nope", "-h put k v"],
   ...[
     "auth enable",
     "get foo",

@@ -113,9 +113,110 @@ test("what the page lacks is one line, and changes nothing", async () => {
     ...["etcdctl put k v --cacert x", "etcdctl put k v -w protobuf", "etcdctl snapshot save x"],
     ...["ETCDCTL_DEBUG=true etcdctl put k v", "etcdctl --endpoints=example.org:2379 put k v"],
     ...["cat file | etcdctl put k", "etcdctl put k v | jq", "etcdctl put k v >file", "constructor"],
+    ...["etcdctl lock k -- printenv ETCD_LOCK_REV", "etcdctl lock k -- sh -c printenv"],
+    ...["etcdctl watch k -- printenv", "etcdctl watch k -- echo echo"],
+    ...["printf '\\nput k v\\nget k -h\\n\\n\\n' | etcdctl txn"],
+    ...['etcdctl --endpoints "$client_a, $client_a" endpoint health'],
+    ...["etcdctl --user root endpoint status --cluster"],
   ];
   for (const line of lines) {
     assert.match((await reader.run(line)).join("\n"), /^This page lacks [^\n]*$/, line);
   }
-  assert.deepEqual(await reader.run("etcdctl get k"), []);
+  assert.deepEqual(await reader.run("etcdctl get k --prefix"), []);
+});
+
+test("lock refuses a missing program before it writes", async () => {
+  const reader = await alone();
+  const { commit } = reader.cluster.look("a");
+  await reader.run("etcdctl lock printer -- printenv ETCD_LOCK_REV");
+  assert.equal(reader.cluster.look("a").commit, commit);
+});
+
+test("the command of a lock has no input, and the variables of an outer lock", async () => {
+  const reader = await alone();
+  assert.deepEqual(await reader.run("etcdctl lock x -- grep hi <<<hi"), ["Error: exit status 1"]);
+  const nested = "etcdctl lock x -- etcdctl lock y -- sh -c 'echo $ETCD_LOCK_KEY'";
+  assert.match((await reader.run(nested)).join(), /^x\/\w+$/);
+});
+
+test("-h before a command shows that command's usage", async () => {
+  const reader = await alone();
+  assert.match((await reader.run("etcdctl -h put k v"))[0], /^Usage in this page: etcdctl put/);
+  assert.equal(reader.status, 0);
+});
+
+test("endpoint health lists the endpoints in the order of their responses", async () => {
+  const reader = await Reader.boot();
+  await reader.run("crash a; leader");
+  const [first, second] = await reader.run(
+    "etcdctl --endpoints $client_a,$client_b endpoint health",
+  );
+  assert.match(`${first}|${second}`, /^\S+b:2379 is healthy.*\|\S+a:2379 is unhealthy/);
+});
+
+const ENABLE_AUTH = "etcdctl user add root:pw; etcdctl auth enable";
+
+test("a watch logs in again after its member has restarted", async () => {
+  const reader = await alone();
+  await reader.run(`${ENABLE_AUTH}; etcdctl --user root:pw watch a &`);
+  await reader.run("crash a; start a; leader; sleep 1");
+  const lines = await reader.run("etcdctl --user root:pw put a 1");
+  assert.deepEqual(lines.sort(), ["1", "OK", "PUT", "a"]);
+});
+
+test("a login that the server has failed is not repeated", async () => {
+  const reader = await Reader.boot();
+  await reader.run(`${ENABLE_AUTH}; cut a`);
+  const began = reader.cluster.now;
+  const [error] = await reader.run("etcdctl --user root:pw --dial-timeout=20s get k");
+  assert.match(error, /^Error: etcdserver: /);
+  assert.ok(reader.cluster.now - began < 10_000);
+});
+
+for (const name of ["c", "a"]) {
+  test(`${name} is removed and added again, and joins with an empty disk`, async () => {
+    const reader = await Reader.boot();
+    await reader.run("etcdctl put k v; export ETCDCTL_ENDPOINTS=$client_b");
+    await reader.run(`crash ${name}; leader; retry etcdctl member remove $id_${name}`);
+    assert.match((await reader.run(`start ${name}`)).join(), /^start: . is not a member; first/);
+    await reader.run(`retry etcdctl member add ${name} --peer-urls $peer_${name}`);
+    assert.deepEqual(await reader.run(`start ${name}`), []);
+    assert.deepEqual(await reader.run(`etcdctl --endpoints $client_${name} get k`), ["k", "v"]);
+    assert.equal(reader.cluster.look(name).id, reader.shell.variables.get(`id_${name}`));
+    assert.deepEqual(await reader.run(`crash ${name}; start ${name}`), []);
+    assert.equal(reader.cluster.look(name).revision, 2);
+  });
+}
+
+test("a member that removes itself is known as removed", async () => {
+  const reader = await Reader.boot();
+  await reader.run("etcdctl member remove $id_a; sleep 5");
+  assert.match((await reader.run("start a")).join(), /^start: a is not a member; first/);
+});
+
+test("a line behind a watch is echoed with a hint, and the background discards it", async () => {
+  const reader = await alone();
+  await reader.run("etcdctl put x 1; etcdctl watch x", 500);
+  const [echo, hint, ...rest] = await reader.run("etcdctl del x", 3000);
+  assert.deepEqual([echo, rest], ["etcdctl del x", []]);
+  assert.match(hint, /To the background/);
+  reader.shell.background();
+  assert.deepEqual(await reader.run("etcdctl get x"), ["x", "1"]);
+});
+
+test("pasted lines wait for short commands and for sleep without a hint", async () => {
+  const reader = await alone();
+  assert.deepEqual(await reader.run("etcdctl put x 1\nsleep 3\necho done"), ["OK", "done"]);
+});
+
+test("wait returns the status of a job that has already ended", async () => {
+  const reader = await alone();
+  await reader.run("true & p=$!; false & q=$!; sleep 0.2");
+  assert.deepEqual(await reader.run("wait $p && echo ok; wait $q; echo $?"), ["ok", "1"]);
+  assert.deepEqual(await reader.run("wait 7; echo $?"), ["wait: 7: no such job", "127"]);
+});
+
+test("retry prints the errors of its command as output", async () => {
+  const reader = await alone();
+  assert.deepEqual(await reader.run("retry sh -c 'echo oops >&2' 2>/dev/null"), ["oops"]);
 });

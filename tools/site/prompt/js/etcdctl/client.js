@@ -7,7 +7,7 @@ import { Failure, failure, lack } from "./errors.js";
 const MAX_ATTEMPTS = 100;
 const BACKOFF_MS = 25;
 const RECONNECT_MS = 250;
-const REPEATABLE = /\/kv\/range|\/lease\/|\/maintenance\/|\/(list|get|authenticate)$/;
+const REPEATABLE = /\/kv\/range|\/lease\/|\/maintenance\/|\/(list|get)$/;
 const NEEDS_TOKEN = /user name is empty|invalid auth token|revision of auth store is old/;
 const INTEGERS =
   /^(ID|TTL|lease|leader|version|count|deleted|hash|grantedTTL|memberID|authRevision|dbSize\w*|raft\w+|\w+_id|\w*revision)$/;
@@ -83,7 +83,7 @@ export class Client {
       try {
         const onOpen = (send) => send(request);
         const response = await this.stream(context, path, { onOpen, onMessage: (first) => first });
-        this.process.onResponse?.(path, response);
+        this.process.onResponse?.(path, response, request);
         return response;
       } catch (error) {
         if (context.reason || attempt === MAX_ATTEMPTS) throw error;

@@ -67,6 +67,10 @@ export class Command {
     this.#readEnvironment();
     const { user, password, "write-out": format } = this.flags;
     const [name, attached] = password ? [user, password] : user.split(/:(.*)/s);
+    if (user && attached === undefined && this.flags.cluster) {
+      // etcdctl would ask for it twice.
+      lack(_("This page lacks typed passwords with --cluster. Write --user NAME:PASSWORD."));
+    }
     const secret = user && (attached ?? (await this.process.readPassword("Password: ")));
     this.#credentials = name && secret ? { name, password: secret } : null;
     if (format === "protobuf") lack(_("This page lacks the format protobuf."));

@@ -6,7 +6,7 @@ import { _ } from "../../../../drawing/language.js";
 import { auth, role, user } from "./auth.js";
 import { Command, GLOBAL_FLAGS } from "./command.js";
 import { fail, failure, lack } from "./errors.js";
-import { findCommand, parseFlags, takesValue, toggle } from "./flags.js";
+import { findCommand, HELP, parseFlags, takesValue } from "./flags.js";
 import { quote } from "./go.js";
 import { compaction, OPERATIONS } from "./kv.js";
 import { lease } from "./lease.js";
@@ -17,7 +17,6 @@ import { txn } from "./txn.js";
 import { watch } from "./watch.js";
 
 const LACKING = ["snapshot", "downgrade", "make-mirror", "check", "completion", "version"];
-const HELP = { help: toggle(false, "h") };
 
 const ROOT = {
   flags: GLOBAL_FLAGS,

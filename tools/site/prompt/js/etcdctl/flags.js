@@ -24,6 +24,9 @@ export const list = (initial) => ({
 /** Marks a flag of the real etcdctl that this page rejects. */
 export const lacking = (flag) => ({ ...flag, isLacking: true });
 
+/** Every command has this flag, and none inherits it. */
+export const HELP = { help: toggle(false, "h") };
+
 export const takesValue = (flag) => flag?.parse !== parseBoolean;
 const named = (table, name) => (Object.hasOwn(table, name) ? table[name] : undefined);
 const nameOfLetter = (flags, letter) =>
@@ -49,7 +52,11 @@ export function findCommand(root, allWords) {
   while (found.command.commands) {
     const { commands, flags } = found.command;
     const inherited = { ...found.inherited, ...flags };
-    const at = firstArgument(found.words, inherited);
+    // Only the root has its flag --help by now. Below it, the flag seems to take a value.
+    const at = firstArgument(
+      found.words,
+      found.path.length ? inherited : { ...inherited, ...HELP },
+    );
     if (at < 0) break;
     const word = found.words[at];
     const names = named(commands, word)

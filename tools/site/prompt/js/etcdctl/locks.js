@@ -92,18 +92,22 @@ export const lock = {
     if (!args.length) {
       fail("lock takes a lock name argument and an optional command to execute", EXIT.usage);
     }
+    const runChild = program.length ? process.childCommand(program) : null;
     const ttl = flags.ttl > 0 ? flags.ttl : DEFAULT_TTL;
     const contender = await Contender.create(await command.connect(), name, ttl);
     await contender.run("", async (header) => {
       const own = await contender.read();
       if (!own.kvs) fail("mutex: session is expired");
-      if (!program.length) {
+      if (!runChild) {
         command.show(own, OPERATIONS.get);
         await process.context.wait(contender.expired);
         fail("session expired");
       }
-      const variables = { ETCD_LOCK_KEY: contender.key, ETCD_LOCK_REV: String(header.revision) };
-      const status = await process.spawn(program, variables).finally(() => contender.release());
+      const status = await runChild({
+        ETCD_LOCK_KEY: contender.key,
+        ETCD_LOCK_REV: String(header.revision),
+        ...Object.fromEntries(process.env), // so the variables of an outer lock win, as in etcdctl
+      }).finally(() => contender.release());
       if (status) fail(`exit status ${status}`, status);
     });
   },

@@ -1,5 +1,6 @@
 // The commands endpoint, defrag and alarm.
-import { EXIT, fail, failAs, failure } from "./errors.js";
+import { _ } from "../../../../drawing/language.js";
+import { EXIT, fail, failAs, failure, lack } from "./errors.js";
 import { integer, toggle } from "./flags.js";
 import {
   fieldLines,
@@ -29,7 +30,11 @@ const STATUS_TITLES = [
 
 async function endpointsOf(command) {
   await command.configure();
-  if (!command.flags.cluster) return command.flags.endpoints;
+  const { cluster, endpoints } = command.flags;
+  // Unlike the other commands, these take a space for a part of the address.
+  if (!cluster && endpoints.some((each) => each !== each.trim()))
+    lack(_("This page lacks spaces in the endpoints of this command. Remove them."));
+  if (!cluster) return endpoints;
   const client = await command.connect().catch(failAs(EXIT.error));
   const reword = (why) => `failed to fetch endpoints from etcd cluster member list: ${why}`;
   const { members } = await client
@@ -142,7 +147,8 @@ async function healthOf(command, endpoint) {
 
 async function health(command) {
   const endpoints = await endpointsOf(command);
-  const results = await Promise.all(endpoints.map((endpoint) => healthOf(command, endpoint)));
+  const results = []; // in the order of completion
+  await Promise.all(endpoints.map(async (each) => results.push(await healthOf(command, each))));
   const rows = results.map(({ endpoint, health, took, error = "" }) => [
     endpoint,
     health,

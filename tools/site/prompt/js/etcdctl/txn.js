@@ -2,7 +2,7 @@
 import { _ } from "../../../../drawing/language.js";
 import { toBase64 } from "./bytes.js";
 import { EXIT, fail, failure, lack } from "./errors.js";
-import { findCommand, parseFlags, toggle } from "./flags.js";
+import { findCommand, HELP, lacking, parseFlags, toggle } from "./flags.js";
 import { fieldLines, headerFields } from "./formats.js";
 import { parseInteger, quote, unquote } from "./go.js";
 import { OPERATIONS } from "./kv.js";
@@ -60,7 +60,7 @@ async function parseRequest(line, process) {
   if (!command.request) invalid();
   let parsed;
   try {
-    parsed = parseFlags(words, command.flags);
+    parsed = parseFlags(words, { ...command.flags, help: lacking(HELP.help) });
   } catch (error) {
     invalid(failure(error));
   }

@@ -47,12 +47,16 @@ const FORMATS = {
   }),
 };
 
-/** Returns the keys and the words after "--". The environment may name the keys instead. */
-function keysAndProgram({ args, afterDashes }, { env }) {
+/** Returns the keys, which the environment may name instead, and the program after "--" or null. */
+function keysAndProgram({ args, afterDashes }, process) {
+  const { env } = process;
   if (afterDashes?.length === 0)
     fail(`${BAD_COUNT} (found separator --, but no commands)`, EXIT.usage);
-  const program = afterDashes ?? [];
-  const keys = args.slice(0, args.length - program.length);
+  const program = afterDashes && { words: afterDashes, run: process.childCommand(afterDashes) };
+  // etcdctl takes the words before the last occurrence of the program's name for the keys.
+  if (afterDashes?.includes(afterDashes[0], 1))
+    lack(_("This page lacks a command that repeats its name, which the real etcdctl misreads."));
+  const keys = args.slice(0, args.length - (afterDashes?.length ?? 0));
   if (!env.get("ETCDCTL_WATCH_KEY")) return { keys, program };
   if (keys.length) fail(`${BAD_COUNT} (found conflicting environment key)`, EXIT.usage);
   return {
@@ -69,20 +73,20 @@ const requestOf = (keys, flags) => ({
 });
 
 async function report(command, response, program) {
-  const { print, warn, spawn } = command.process;
+  const { print, warn } = command.process;
   const { header, events, canceled, error } = response;
   if (canceled) warn(`watch was canceled (${error})`);
   else if (!events) print(`progress notify: ${header.revision}`);
   command.show(response, FORMATS);
-  for (const { type = "PUT", kv } of program.length ? (events ?? []) : []) {
-    const status = await spawn(program, {
+  for (const { type = "PUT", kv } of program ? (events ?? []) : []) {
+    const status = await program.run({
       ETCD_WATCH_REVISION: String(header.revision),
       ETCD_WATCH_EVENT_TYPE: quote(type),
       ETCD_WATCH_KEY: quoteBytes(kv.key),
       ETCD_WATCH_VALUE: quoteBytes(kv.value),
     });
     if (!status) continue;
-    warn(`command [${program.map(quote).join(" ")}] error (exit status ${status})`);
+    warn(`command [${program.words.map(quote).join(" ")}] error (exit status ${status})`);
     fail("");
   }
 }

@@ -38,7 +38,11 @@ export class WatchStream {
     };
     while (!isDone()) {
       const options = { onOpen, onMessage, needsLeader: this.needsLeader };
-      const error = await this.client.stream(context, "/watch", options).catch(failure);
+      // etcd's client logs in for each stream, because a restart invalidates the old token.
+      const error = await this.client
+        .logIn(context)
+        .then(() => this.client.stream(context, "/watch", options))
+        .catch(failure);
       this.#send = null;
       if (context.reason) throw context.reason;
       if (!(error instanceof Error)) return;

@@ -1,4 +1,4 @@
-// The commands of Bash that deal with variables, jobs and time.
+// The commands of Bash that deal with variables, jobs, time and the screen.
 import { _ } from "../../../../drawing/language.js";
 import { lack, SIGNAL } from "../etcdctl/errors.js";
 import { runList, subshell, Variables } from "./interpreter.js";
@@ -72,10 +72,12 @@ function kill(args, process) {
 }
 
 async function wait(args, process) {
-  const jobs = args.length ? jobsOf("wait", args, process) : process.scope.shell.runningJobs;
-  if (!jobs) return 127;
-  const statuses = await process.context.wait(Promise.all(jobs.map((job) => job.done)));
-  return args.length ? statuses.at(-1) : 0;
+  const { runningJobs, statuses } = process.scope.shell;
+  // As in Bash, the value of $! still names a job that has ended.
+  const statusOf = (word) => statuses.get(word) ?? jobsOf("wait", [word], process)?.[0].done ?? 127;
+  const awaited = args.length ? args.map(statusOf) : runningJobs.map((job) => job.done);
+  const ended = await process.context.wait(Promise.all(awaited));
+  return args.length ? ended.at(-1) : 0;
 }
 
 function jobs(args, { scope, print }) {
@@ -86,6 +88,7 @@ function jobs(args, { scope, print }) {
 
 export const BUILTINS = {
   ...{ export: exportVariables, unset, env, sh, bash: sh, sleep, kill, wait, jobs },
+  clear: (_args, { scope }) => void scope.shell.say("clear", ""),
   true: () => 0,
   false: () => 1,
 };

@@ -176,7 +176,13 @@ function processOf(scope, env) {
       if (!stdin.isTerminal) stdout.write(`${prompt}\n`);
       return (await readLine(context, { state: "password", prompt })).replace(/\r?\n$/, "");
     },
-    spawn: (argv, more = {}, streams = {}) =>
+    spawn: async (argv, more = {}, streams = {}) =>
       runProgram(argv, { ...scope, ...streams }, new Map([...env, ...Object.entries(more)])),
+    /** Throws a Lack if the page lacks the program. Otherwise it returns a function that runs the
+     * program with more variables, and without input, as Go's exec.Command does. */
+    childCommand(argv) {
+      programOf(argv[0], scope);
+      return (more) => this.spawn(argv, more, { stdin: Pipe.of("") });
+    },
   };
 }

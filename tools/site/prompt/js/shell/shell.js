@@ -14,6 +14,7 @@ import { NAMES, WORDS } from "./words.js";
 
 /** The exit status of a line that the page lacks. */
 const LACKING = 127;
+const QUEUED_MS = 500; // a command that has run for so long makes the reader wonder about a line
 const withoutPrompt = (line) => line.replace(/^\s*(\([\w-]+\) )?\$( |$)/, "");
 
 export class Shell {
@@ -21,15 +22,21 @@ export class Shell {
   variables = new Variables([["?", "0"]]);
   /** The members after the last membership change, each as NAME=PEER_URL. */
   peers = [];
+  /** The IDs of the members that a command has removed. */
+  removedIds = new Set();
   runningJobs = [];
+  /** A promise of the exit status of every job so far, by its value of $!. */
+  statuses = new Map();
   #foreground = null;
   #reading = null; // the context in which the next command is read
   #detach = () => {};
   #lastProcessId = 1000;
+  #isWatchingQueue = false;
 
   /**
    * `onOutput({kind, text, job, prompt})` gets each line. Its kind is "typed", "out" or "err", or
-   * "note" or "lack" for the page's own words. `onChange()` follows each change of the getters.
+   * "note" or "lack" for the page's own words, or "queued" for an entered line that has to wait.
+   * The kind "clear" erases the output. `onChange()` follows each change of the getters.
    */
   constructor(cluster, { onOutput, onChange = () => {} }) {
     Object.assign(this, { cluster, onOutput, onChange });
@@ -70,6 +77,7 @@ export class Shell {
   /** Enters one or more lines: commands, or the input of the command that runs. */
   enter(text) {
     this.terminal.enter(text);
+    if (!this.#isWatchingQueue) this.#watchQueue();
   }
 
   /** Ctrl-D. */
@@ -84,9 +92,11 @@ export class Shell {
     else this.#reading?.cancel(new Killed(SIGNAL.INT));
   }
 
-  /** Moves the foreground command to the background, unless it reads the terminal. */
+  /** Moves the foreground command to the background, unless it reads the terminal. Like Ctrl-Z, it
+   * discards the lines that wait. */
   background() {
     if (!this.#foreground || this.state !== "busy") return;
+    this.terminal.dropLines();
     this.#number(this.#foreground);
     this.#foreground = null;
     this.#detach(0);
@@ -116,11 +126,31 @@ export class Shell {
     scope.variables.set("!", job.processId);
   }
 
+  /** Explains why entered lines do not run, if they wait behind a command such as `watch`. */
+  async #watchQueue() {
+    const { terminal } = this;
+    this.#isWatchingQueue = true;
+    while (terminal.hasHiddenLines) {
+      const job = this.#foreground;
+      await this.cluster.sleep(QUEUED_MS);
+      if (job !== this.#foreground || this.isWaiting || !terminal.hasHiddenLines) continue;
+      terminal.showQueued();
+      this.say(
+        "note",
+        _(
+          "Your input waits until the running command ends. To continue now, press “To the background” or Ctrl-C, and enter it again.",
+        ),
+      );
+    }
+    this.#isWatchingQueue = false;
+  }
+
   #number(job) {
     job.number = Math.max(0, ...this.runningJobs.map((each) => each.number)) + 1;
     job.processId = String(++this.#lastProcessId);
     this.runningJobs.push(job);
-    this.say("err", `[${job.number}] ${job.processId}`);
+    this.statuses.set(job.processId, job.done);
+    this.say("note", `[${job.number}] ${job.processId}`);
     job.done.then(() => {
       this.runningJobs = this.runningJobs.filter((each) => each !== job);
       this.onChange();

@@ -7,6 +7,7 @@ export class Terminal {
   /** The `state` and `prompt` of the read that waits for a line, or null. */
   request = null;
   #lines = [];
+  #shownCount = 0; // how many of the first lines `showQueued` has shown
   #wake = () => {};
 
   constructor({ onOutput, onChange }) {
@@ -33,7 +34,19 @@ export class Terminal {
   }
 
   dropLines() {
-    this.#lines = [];
+    [this.#lines, this.#shownCount] = [[], 0];
+  }
+
+  /** Whether a line waits that the reader cannot see. */
+  get hasHiddenLines() {
+    return this.#lines.slice(this.#shownCount).some(Boolean);
+  }
+
+  /** Echoes the lines that wait for a command to read them. */
+  showQueued() {
+    for (const text of this.#lines.slice(this.#shownCount).filter(Boolean))
+      this.onOutput({ kind: "queued", text });
+    this.#shownCount = this.#lines.length;
   }
 
   /** Reads and echoes a line, like Pipe.readLine. `tidy` removes what is not part of the line. */
@@ -50,6 +63,7 @@ export class Terminal {
       this.onChange();
     }
     const line = this.#lines.shift();
+    this.#shownCount = Math.max(0, this.#shownCount - 1);
     if (line === END_OF_INPUT) return "";
     this.onOutput({ kind: "typed", text: state === "password" ? "" : tidy(line), prompt });
     return `${tidy(line)}\n`;

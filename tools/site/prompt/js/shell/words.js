@@ -1,4 +1,5 @@
-// The words of `./book shell`, with the same output, and `cut` and `heal`, which only the page has.
+// The words of `./book shell` except `fill` and `authenticate`, with the same output in English,
+// and `cut` and `heal`, which only the page has.
 import { _ } from "../../../../drawing/language.js";
 import { clientUrl, peerUrl } from "../cluster.js";
 import { Client } from "../etcdctl/client.js";
@@ -13,7 +14,7 @@ const PATIENCE_SECONDS = 30;
 const POLL_MS = 50;
 const LOG_LINES = 10;
 
-/** Runs etcdctl, and sets $lease and $id_d from what it did. */
+/** Runs etcdctl, and notes its lease and its membership change, as in $lease and $id_d. */
 function observedEtcdctl(args, process) {
   const { shell, variables } = process.scope;
   const print = (line) => {
@@ -21,8 +22,9 @@ function observedEtcdctl(args, process) {
     if (lease) for (const each of [variables, shell.variables]) each.set("lease", lease);
     process.print(line);
   };
-  const onResponse = (path, { members }) => {
+  const onResponse = (path, { members }, request) => {
     if (!/member\/(add|remove|update)$/.test(path)) return;
+    if (path.endsWith("remove")) shell.removedIds.add(hex(request.ID));
     shell.peers = [];
     for (const { ID, name, peerURLs } of members) {
       const known = name ?? NAMES.find((each) => peerURLs.includes(peerUrl(each)));
@@ -43,17 +45,17 @@ const waitUntil = ({ scope, context, cluster }, condition) =>
 
 /** Returns the members' names after checking each with `complaint`, which returns text or not. */
 function checked(verb, names, { cluster }, complaint) {
-  if (!names.length) fail(`name a member, as in: ${verb} b`);
+  if (!names.length) fail(_("name a member, as in: {verb} b", { verb }));
   for (const name of names) {
-    if (!NAMES.includes(name)) fail(`there is no member ${name}`);
+    if (!NAMES.includes(name)) fail(_("there is no member {name}", { name }));
     const text = complaint(cluster.members.get(name), name);
     if (text) fail(text);
   }
   return new Set(names);
 }
 
-const mustRun = (member, name) => !member?.isUp && `${name} is not running`;
-const mustExist = (member, name) => !member && `${name} has never been started`;
+const mustRun = (member, name) => !member?.isUp && _("{name} is not running", { name });
+const mustExist = (member, name) => !member && _("{name} has never been started", { name });
 
 const ending = (verb) => async (names, process) => {
   const { cluster } = process;
@@ -63,12 +65,16 @@ const ending = (verb) => async (names, process) => {
 
 async function start(names, process) {
   const { cluster, scope } = process;
+  const isRemoved = (name) => scope.shell.removedIds.has(cluster.look(name).id);
   const complaint = (member, name) => {
-    if (member) return member.isUp && `${name} is already running`;
+    if (member?.isUp) return _("{name} is already running", { name });
+    if (member && !isRemoved(name)) return "";
     if (scope.shell.peers.includes(`${name}=${peerUrl(name)}`)) return "";
-    return `${name} is not a member; first run: etcdctl member add ${name} --peer-urls $peer_${name}`;
+    const command = `etcdctl member add ${name} --peer-urls $peer_${name}`;
+    return _("{name} is not a member; first run: {command}", { name, command });
   };
   for (const name of checked("start", names, process, complaint)) {
+    if (isRemoved(name)) cluster.erase(name); // it has been added again, with a new ID
     const hasJoined = cluster.members.has(name) && cluster.look(name).id;
     cluster.start(name, hasJoined ? undefined : scope.shell.peers.join());
   }
@@ -106,7 +112,7 @@ const leader = (args, process) =>
       if (name) return process.print(`${name} leads.`);
       await context.sleep(POLL_MS);
     }
-    return fail("no leader has a quorum");
+    return fail(_("no leader has a quorum"));
   });
 
 function log([name, text = "", ...rest], process) {
@@ -120,13 +126,13 @@ function log([name, text = "", ...rest], process) {
 const retry = (argv, process) =>
   process.scope.job.skipping(async () => {
     if (!argv.length) onlyAs("retry COMMAND");
-    const { stdout, stderr } = process.scope;
     for (let attempt = 1; ; attempt++) {
-      const writes = [];
-      const held = (writer) => ({ write: (text) => writes.push(() => writer.write(text)) });
-      const status = await process.spawn(argv, {}, { stdout: held(stdout), stderr: held(stderr) });
+      let output = "";
+      const both = { write: (text) => (output += text) };
+      const status = await process.spawn(argv, {}, { stdout: both, stderr: both });
       if (status === 0 || attempt === PATIENCE_SECONDS) {
-        for (const write of writes) write();
+        output = output.replace(/\n+$/, "");
+        if (output) process.print(output);
         return status;
       }
       await process.context.sleep(1000);
@@ -148,7 +154,7 @@ function help(_args, { note }) {
     ["$id_b, $lease", _("the ID of a member, and that of the last lease granted")],
   ];
   for (const [words, meaning] of rows) note(words.padEnd(20) + meaning);
-  const others = "echo printf grep cut export unset env jobs wait sh";
+  const others = "echo printf grep cut export unset env jobs wait sh clear";
   note(_("The simple forms of these commands also work: {others}", { others }));
 }
 

@@ -42,22 +42,25 @@ export class Console {
     return value;
   }
 
-  /** Appends a line of the shell's output. */
+  /** Appends a line of the shell's output, or clears the output. */
   print({ kind, text, prompt = "" }) {
     const { output } = this;
-    if (!this.#isScrollDue) this.#keepEndInView(kind === "typed");
+    if (kind === "clear") return output.replaceChildren();
+    const isEntered = kind === "typed" || kind === "queued";
+    if (!this.#isScrollDue) this.#keepEndInView(isEntered);
     const classes = `is-${kind}${TABLE_ROW.test(text) ? " is-table" : ""}`;
     const sign = prompt ? make("span", {}, prompt) : null;
     // Without the break, a copy of the output would lack its empty lines.
     output.append(make("div", { class: classes }, sign, text || make("br")));
     if (output.childElementCount > MAX_LINES) output.firstChild.remove();
-    if (kind !== "typed" || !text.trim() || text === this.#history.at(-1)) return;
+    if (!isEntered || !text.trim() || text === this.#history.at(-1)) return;
     this.#recalled = this.#history.push(text);
   }
 
   draw({ state, prompt }) {
     const labels = { password: _("Password"), input: _("Input for the command") };
     this.sign.textContent = prompt;
+    if (state === "stopped" && this.field.type === "password") this.take();
     this.field.type = state === "password" ? "password" : "text";
     this.field.setAttribute("aria-label", labels[state] ?? _("Command"));
     const hints = { ready: _("Type a command, or help"), busy: _("Running. Ctrl-C stops it.") };
@@ -79,9 +82,10 @@ export class Console {
     if (event.isComposing || event.altKey || event.metaKey || event.shiftKey) return;
     const { field } = this;
     const step = { ArrowUp: -1, ArrowDown: 1 }[event.key];
+    const letter = event.key.toLowerCase(); // because of Caps Lock
     // Ctrl-C still copies a selection, and the other keys keep their meaning in a line of text.
-    const isEditing = event.key === "c" ? field.selectionStart < field.selectionEnd : field.value;
-    if (event.ctrlKey && keys[event.key] && !isEditing) keys[event.key]();
+    const isEditing = letter === "c" ? field.selectionStart < field.selectionEnd : field.value;
+    if (event.ctrlKey && keys[letter] && !isEditing) keys[letter]();
     else if (step && field.type === "text") this.#recall(step);
     else return;
     event.preventDefault();

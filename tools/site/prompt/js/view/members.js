@@ -1,5 +1,5 @@
 // A card for each member, in the look of the front page's cluster, and a member's own log lines.
-import { _ } from "../../../../drawing/language.js";
+import { _, pgettext } from "../../../../drawing/language.js";
 import { TINTS } from "../../../../drawing/shapes.js";
 import { cardClass, heading } from "../../../play/js/animation/view.js";
 import { button, make } from "../../../play/js/dom.js";
@@ -13,11 +13,20 @@ function mark({ index, term }, isCommitted) {
   return make("span", { class: "cluster-mark" }, chip);
 }
 
+/** Translates the texts of server/look.cpp that are not commands of etcdctl. */
+export function entryText(text) {
+  const [, name] = /^publish the URLs of (.*)/.exec(text) ?? [];
+  if (name) return _("publish the URLs of {name}", { name });
+  const [, version] = /^cluster version (.*)/.exec(text) ?? [];
+  if (version) return _("cluster version {version}", { version });
+  if (text === "member change") return _("member change");
+  return text === "internal request" ? _("internal request") : text;
+}
+
 function entry(each, commit) {
   const isCommitted = each.index <= commit;
-  const text = each.text
-    ? make("code", { title: each.text }, each.text)
-    : make("i", {}, _("empty"));
+  const words = entryText(each.text);
+  const text = words ? make("code", { title: words }, words) : make("i", {}, _("empty"));
   const state = isCommitted ? _("committed") : _("uncommitted");
   const aloud = make("span", { class: "cluster-aloud" }, state);
   return make("li", {}, mark(each, isCommitted), " ", text, " ", aloud);
@@ -59,15 +68,17 @@ class Card {
     const shown = JSON.stringify(look);
     if (shown === this.#shown) return;
     this.#shown = shown;
-    const { role, term, revision, commit, entries, isCut } = look;
+    const { role, term, revision, commit, entries, isCut, isRemoved } = look;
     const [isDown, isStarting] = [role === "down", role === "starting"];
     const node = { name: this.name, state: isStarting ? "" : role, term, isCut };
+    if (isRemoved) node.tag = pgettext("member", "removed");
     this.words = { power: isDown ? "start" : "crash", cable: isCut ? "heal" : "cut" };
     this.element.className = cardClass(node);
     this.heading.innerHTML = heading(node); // no text of the reader's is in it
     this.revision.textContent = _("revision {revision}", { revision });
     this.log.replaceChildren(...entries.slice(-ENTRIES).map((each) => entry(each, commit)));
-    this.power.textContent = isDown ? _("Restart") : _("Crash");
+    const start = isRemoved ? _("Start") : _("Restart");
+    this.power.textContent = isDown ? start : _("Crash");
     this.cable.textContent = isCut ? _("Reconnect") : _("Cut off");
   }
 }
@@ -84,7 +95,7 @@ export class Members {
     this.element = make("div", {}, this.row, this.lines);
   }
 
-  /** `looks` has the result of Cluster.look for each member, with `name` and `isCut`. */
+  /** `looks` has each result of Cluster.look, with `name`, `isCut` and `isRemoved`. */
   draw(looks) {
     for (const look of looks) {
       const { name } = look;

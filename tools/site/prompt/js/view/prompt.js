@@ -15,6 +15,14 @@ function setText(element, text) {
   if (element.textContent !== text) element.textContent = text;
 }
 
+/** Hides the theme's button "Back to top" while a prompt is in sight, whose controls it covers. */
+const inSight = new Set();
+const backToTop = new IntersectionObserver((entries) => {
+  for (const { target, isIntersecting } of entries)
+    inSight[isIntersecting ? "add" : "delete"](target);
+  document.querySelector(".back-to-top")?.classList.toggle("prompt-covered", inSight.size > 0);
+});
+
 export class Prompt {
   #shell = null; // null while the cluster starts, and after it has halted
 
@@ -58,9 +66,11 @@ export class Prompt {
       make("div", { class: "cluster-foot" }, legend(), make("p", {}, statement)),
     );
     this.element.addEventListener("keydown", ({ ctrlKey, key, target }) => {
-      const isOnButton = target.matches("button") && !String(getSelection());
-      if (ctrlKey && key === "c" && isOnButton) keys.c();
+      // The console handles the keys of its field, and Ctrl-C still copies a selection.
+      if (target.matches("input") || String(getSelection())) return;
+      if (ctrlKey && key.toLowerCase() === "c") keys.c();
     });
+    backToTop.observe(this.element);
     for (const use of ["pointerdown", "keydown"])
       this.element.addEventListener(use, keep, { once: true });
     const [onTick, onHalt] = [() => this.#drawMembers(), (error) => this.#halt(error)];
@@ -75,7 +85,7 @@ export class Prompt {
     try {
       const cluster = await Cluster.load(this.module);
       const shell = new Shell(cluster, {
-        onOutput: (line) => shell === this.#shell && this.console.print(line),
+        onOutput: (line) => shell === this.#shell && this.#print(line),
         onChange: () => shell === this.#shell && this.#drawShell(),
       });
       await shell.boot(this.session);
@@ -117,6 +127,13 @@ export class Prompt {
     this.alert.replaceChildren(make("p", {}, cause), again, make("code", {}, error.message));
   }
 
+  #print(line) {
+    this.console.print(line);
+    if (line.kind !== "typed") return;
+    this.steps.notice(line.text);
+    this.#drawShell();
+  }
+
   #act(action) {
     if (!this.#shell) return;
     action(this.#shell);
@@ -125,8 +142,8 @@ export class Prompt {
 
   #type(text) {
     this.#act((shell) => {
-      this.steps.notice(text);
       if (text !== INTERRUPT) return shell.enter(text);
+      this.steps.notice(text);
       const isSecret = shell.state === "password";
       const dropped = this.console.take();
       this.console.print({ kind: "out", text: shell.prompt + (isSecret ? "" : dropped) + text });
@@ -143,9 +160,9 @@ export class Prompt {
   }
 
   #drawShell() {
-    const { state = "stopped", prompt = "" } = this.#shell ?? {};
+    const { state = "stopped", prompt = "", variables } = this.#shell ?? {};
     this.console.draw({ state, prompt });
-    this.steps.draw(state);
+    this.steps.draw(state, variables?.get("?") !== "0");
     this.endInput.hidden = state !== "input";
     this.background.hidden = state === "input";
     this.background.setAttribute("aria-disabled", state !== "busy");
@@ -156,13 +173,16 @@ export class Prompt {
   #drawMembers() {
     const { cluster, variables } = this.#shell;
     const members = [...cluster.members.values()];
-    const looks = members.map(({ name, isCut }) => ({ name, isCut, ...cluster.look(name) }));
+    const looks = members.map(({ name, isCut }) => {
+      const look = cluster.look(name);
+      return { name, isCut, isRemoved: this.#shell.removedIds.has(look.id), ...look };
+    });
     this.members.draw(looks);
     this.element.style.setProperty("--nodes", looks.length);
     const seconds = Math.floor((cluster.now - this.startedAt) / 1000);
     setText(this.time, _("{seconds} s", { seconds }));
 
-    const urls = variables.get("ETCDCTL_ENDPOINTS") || clientUrl("a");
+    const urls = variables.environment().get("ETCDCTL_ENDPOINTS") || clientUrl("a");
     const used = members.filter(({ name }) => urls.split(",").includes(clientUrl(name)));
     const names = listed(used.map(({ name }) => name));
     const [leader] = looks.filter(({ role }) => role === "leader").sort((x, y) => y.term - x.term);

@@ -46,16 +46,17 @@ export class Steps {
     this.#next = 0;
   }
 
-  /** Moves on if the line that has been entered, by hand or by a button, is the next one. */
+  /** Moves on if the line that the shell has read, from the field or a button, is the next one. */
   notice(text) {
     if (text.trim() === this.#steps[this.#next]?.text.trim()) this.#next += 1;
   }
 
-  draw(state) {
+  /** `hasFailed` says whether the last command has ended with an error. */
+  draw(state, hasFailed) {
     const steps = this.#steps;
-    // The rest of a command's input is skipped if the command has ended.
+    // A command may end before all its input. Later lines depend on it, so a failure is repeated.
     while (state === "ready" && steps[this.#next] && steps[this.#next].state !== state)
-      this.#next++;
+      this.#next += hasFailed ? -1 : 1;
     const step = steps[this.#next];
     const numbers = { number: this.#next + 1, count: steps.length };
     const names = { "": _("an empty line"), [INTERRUPT]: "Ctrl-C" };
