@@ -4,6 +4,7 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { tableLines } from "../js/etcdctl/formats.js";
+import { comparable } from "./comparable.mjs";
 import { generatedCommands } from "./generated_commands.mjs";
 import { Reader } from "./reader.mjs";
 
@@ -15,36 +16,6 @@ const WRAPPER = `etcdctl() {
   [[ $1 == --endpoints=* ]] || set -- "--endpoints=$client_a" "$@"
   exec "$BOOK_ETCDCTL" "$@"
 }`;
-
-/** IDs, addresses, times, and numbers that depend on when the log and the file were written. */
-const MASKS = [
-  [/(?<=Member |cluster ) +/g, ""],
-  [/\b(?!7f{15}|f{16}|0{12}|9223372036854775|9007199254740993)([\da-f]{14,16}|\d{16,20})\b/g, "ID"],
-  [/http:\/\/(127\.0\.0\.1|[a-e]):\d+/g, "URL"],
-  [/\b[\d.]+[µm]s\b|(?<=took\W+)[\d.]+s|(?<="Took" : )0s|(?<=│ )0s|(?<="ts":")[^"]+/g, "TIME"],
-  [/(?<=remaining\(|"ttl":|"TTL" : (?=\d+\n"GrantedTTL))\d+/g, "N"],
-  [/(?<="(raft\w+|dbSize|dbSizeInUse|hash)" ?: ?)\d+/gi, "N"],
-  [/[\d.]+ k?B(, | │ )[\d.]+ k?B\1\d+%|(?<=false(, | │ ))\d+\2\d+\2\d+|(?<=URL(, | │ ))\d+/g, "N"],
-  [/,"stacktrace":.*/g, "}"],
-];
-
-function comparable(lines, status) {
-  const text = lines
-    .join("\n")
-    .replace(/^.*"msg":"retrying of unary invoker failed".*\n/gm, "")
-    .replace(/\n*(Did you mean this\?|Run 'etcdctl --help')[^]*/, "")
-    .replace(/(^|\n)Usage:\n[^]*?(?=\nError: |$)/, "")
-    .replace(/^[┌│├└].*/gm, (row) => row.replace(/([ ─])\1+/g, "$1"));
-  const masked = MASKS.reduce((all, [pattern, mask]) => all.replace(pattern, mask), text);
-  return `${masked.replace(/^\n/, "")}\nexit ${status}`;
-}
-
-/** Members are listed in the order of their IDs, which differ. */
-const inAnyOrder = (text) =>
-  text
-    .split(/[\n,{}[\]"]/)
-    .sort()
-    .join();
 
 /** Masking loses a table's layout, so the page's function must reproduce the real table. */
 function hasSameLayout(lines) {
@@ -119,10 +90,7 @@ for (const line of all) {
     comparable(printed, reader.status),
     comparable(isHelp ? [] : real.lines, real.status),
   ];
-  const isUnordered = / member |lease (list|timetolive)/.test(line);
-  const agrees =
-    (isUnordered ? inAnyOrder(ours) === inAnyOrder(theirs) : ours === theirs) &&
-    hasSameLayout(real.lines);
+  const agrees = ours === theirs && hasSameLayout(real.lines);
   totals[agrees ? "agreed" : "differed"]++;
   totals.succeeded += real.status === 0;
   if (!agrees) console.log(`$ ${line}\n--- the page\n${ours}\n--- etcdctl\n${theirs}\n`);
