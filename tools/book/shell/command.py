@@ -1,22 +1,19 @@
-"""Builds the server, opens the Bash, and afterwards removes every process and file of both."""
+"""Builds the server, starts its members, and opens the Bash."""
 
 from __future__ import annotations
 
-import ctypes
 import os
 import secrets
 import shutil
 import signal
 import socketserver
 import subprocess
-import tempfile
 import threading
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
-from book.common import polling, process, terminal
+from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds, members
@@ -24,14 +21,14 @@ from book.own import cluster as own_cluster
 from book.own import folder as own_folder
 from book.own.run_tests import Mirror
 from book.setup import install
+from book.shell import cleanup
 from book.shell.words import Cluster
-from weave import processes, story
+from weave import story
 from weave.pages.shell import NAMES, Launch, server_of
 
 HERE = Path(__file__).parent
 # Any other variable could name a start-up file, a function, a proxy or another cluster.
 KEPT_VARIABLES = ("PATH", "TERM", "TERMINFO", "TZ", "LD_LIBRARY_PATH", "USER")
-PR_SET_CHILD_SUBREAPER = 36
 
 
 def run(launch: Launch, tree: Path | None, program: Path | None) -> None:
@@ -65,41 +62,13 @@ def run(launch: Launch, tree: Path | None, program: Path | None) -> None:
             raise Refusal("stock etcd is unavailable", "put etcd and etcdctl on your PATH")
         first = Path(found[0])
     names = [*NAMES[: launch.members], "witness"] if name == "raftwitness" else list(NAMES)
-    with _scratch() as folder:
+    launcher = os.getpid()
+    with cleanup.scratch() as folder:
         _isolate(folder)
         cluster = Cluster(names, launch.members, first, program, folder / "data", launch.flags)
         cluster.begin()
         terminal.line(launch.banner)
-        _open_bash(cluster, launch.prompt, folder)
-
-
-@contextmanager
-def _scratch() -> Iterator[Path]:
-    """Yields a new directory. Afterwards kills all processes that were started meanwhile."""
-    ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)  # Bash's orphans become ours
-    earlier = processes.descendants(os.getpid())
-    folder = Path(tempfile.mkdtemp(prefix="book-shell-"))
-    try:
-        try:
-            yield folder
-        finally:  # the first signal may still interrupt this block, but not the next one
-            for number in (*process.ENDS, signal.SIGINT):
-                signal.signal(number, signal.SIG_IGN)
-    finally:
-        spared = set(earlier)
-        while left := processes.descendants(os.getpid(), spared):
-            for pid in left:
-                try:
-                    os.kill(pid, signal.SIGKILL)
-                except OSError:  # it has exited, or belongs to another user after sudo
-                    spared.add(pid)
-        polling.until(lambda: _delete(folder), f"to delete {folder}", 5, "delete it yourself")
-
-
-def _delete(folder: Path) -> bool:
-    """Can fail at first, because a thread may still be writing a member's last log lines."""
-    shutil.rmtree(folder, ignore_errors=True)
-    return not folder.exists()
+        _open_bash(cluster, launch.prompt, folder, launcher)
 
 
 def _isolate(folder: Path) -> None:
@@ -115,7 +84,7 @@ def _isolate(folder: Path) -> None:
     os.environ["PATH"] = f"{folder / '.bin'}:{os.environ.get('PATH', os.defpath)}"
 
 
-def _open_bash(cluster: Cluster, prompt: str, folder: Path) -> None:
+def _open_bash(cluster: Cluster, prompt: str, folder: Path, launcher: int) -> None:
     key = secrets.token_hex()  # other users of this machine can reach the port too
 
     class Handler(socketserver.StreamRequestHandler):
@@ -141,9 +110,13 @@ def _open_bash(cluster: Cluster, prompt: str, folder: Path) -> None:
         env |= {f"client_{name}": member.client, f"peer_{name}": member.peer}
     bash = subprocess.Popen(["bash", "--norc", "-i"], cwd=folder, env=env)
     signal.signal(signal.SIGINT, signal.SIG_IGN)
+    os.setpgid(0, 0)  # so that `kill -9 %1` of the launcher spares this process
     try:
         bash.wait()
     finally:
-        bash.send_signal(signal.SIGHUP)  # lets it restore the terminal's settings
-        with suppress(subprocess.TimeoutExpired):
-            bash.wait(2)
+        # SIGHUP lets Bash restore the terminal's settings. If the launcher has died, Bash would
+        # thereby take the terminal away from the reader's own shell.
+        if os.getppid() == launcher:
+            bash.send_signal(signal.SIGHUP)
+            with suppress(subprocess.TimeoutExpired):
+                bash.wait(2)

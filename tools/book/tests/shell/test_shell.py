@@ -91,6 +91,8 @@ ENDINGS: dict[str, Callable[[typist.Terminal], object]] = {
     "Ctrl-D": lambda terminal: terminal.press("\x04"),
     "SIGHUP": lambda terminal: terminal.child.send_signal(signal.SIGHUP),
     "SIGTERM": lambda terminal: terminal.child.terminate(),
+    "SIGKILL": lambda terminal: terminal.child.kill(),
+    "SIGKILL for the group": lambda terminal: os.killpg(terminal.child.pid, signal.SIGKILL),
     "closed terminal": lambda terminal: terminal.press("sleep 600\n"),
 }
 
@@ -107,6 +109,8 @@ def test_nothing_is_left(programs: tuple[str, str], tmp_path: Path, ending: str)
         ENDINGS[ending](terminal)
         if ending != "closed terminal":
             terminal.child.wait(typist.MAX_SECONDS)
+    if ending.startswith("SIGKILL"):
+        polling.until(lambda: not list(tmp_path.iterdir()), "for the directory's deletion", 20)
     assert not list(tmp_path.iterdir())
     polling.until(lambda: not set(started) & set(processes.descendants(0)), "for their end", 5)
 
@@ -118,6 +122,40 @@ def test_ctrl_c_ends_only_the_command(programs: tuple[str, str], tmp_path: Path)
         assert enter(terminal, "etcdctl put color red") == "OK"
         assert enter(terminal, "stop b") == "stop: b is not running"
         assert enter(terminal, "start b").startswith("start: b is not a member")
+
+
+def test_signals_for_the_process_id_of_a_job_reach_the_client(
+    programs: tuple[str, str], tmp_path: Path
+) -> None:
+    with opened(programs, tmp_path) as terminal:
+
+        def await_output(command: str, expected: str) -> None:
+            polling.until(lambda: enter(terminal, command).endswith(expected), command, 20)
+
+        holders = "echo holders: $(etcdctl get --prefix --keys-only printer | grep -c /)"
+        for job in ("etcdctl lock printer", "true | etcdctl lock printer"):
+            enter(terminal, f"{job} >/dev/null &")
+            await_output(holders, "holders: 1")
+            enter(terminal, "kill $!")
+            await_output(holders, "holders: 0")
+
+        enter(terminal, "etcdctl lock printer --ttl 600 >/dev/null &")
+        await_output(holders, "holders: 1")
+        assert enter(terminal, "[[ /proc/$!/exe -ef $BOOK_ETCDCTL ]] && echo client") == "client"
+        enter(terminal, "kill -9 $!; wait $!")
+        terminal.wait_until_idle()
+        assert enter(terminal, holders) == "holders: 1"  # a crashed client releases nothing
+
+
+def test_only_a_successful_grant_changes_the_lease_variable(
+    programs: tuple[str, str], tmp_path: Path
+) -> None:
+    with opened(programs, tmp_path) as terminal:
+        granted = enter(terminal, "etcdctl lease grant 600").split()[1]
+        assert enter(terminal, 'etcdctl put note "run lease grant first"') == "OK"
+        assert enter(terminal, "echo $lease") == granted
+        assert "Error" in enter(terminal, "etcdctl lease grant 6o")
+        assert enter(terminal, "echo $lease") == granted
 
 
 @pytest.mark.parametrize("value", ["Ada", "Bob"])
