@@ -14,8 +14,10 @@
 #if STAGE >= LEASE
 #include "etcdserver/services/membership.hpp"
 #endif
+#include "etcdserver/rpc/client_writes.hpp"
 #include "etcdserver/rpc/responses.hpp"
 #include "etcdserverpb/maintenance.hpp"
+#include "raftdaemon/deleted_data.hpp"
 
 namespace etcdserver {
 
@@ -152,6 +154,9 @@ std::optional<grpc::Status> V3Server::rejectionOf(const grpc::Request& request) 
     if (auto refusal = refusalOfLearner(request)) return refusal;
   }
 #endif
+  if (service_.isDataDeleted() && isClientWrite(request)) {
+    return grpc::Status{grpc::Code::DataLoss, raftdaemon::kDataDeleted};
+  }
   if (request.needsLeader && service_.server.lead() == raft::kNone &&
       service_.server.transferTimeLeft() == csp::Duration::zero()) {
     return statusOf(pb::Errc::NoLeader);

@@ -11,6 +11,7 @@
 #include "kv/state_api.hpp"
 #include "kv/store_metrics.hpp"
 #include "raftdaemon/admin_api.hpp"
+#include "raftdaemon/deleted_data.hpp"
 #include "raftnet/batcher.hpp"
 #include "raftnet/responses.hpp"
 #include "server/propose.hpp"
@@ -130,7 +131,7 @@ bool isSerializable(const HttpRequest& request) {
 }  // namespace
 
 raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
-                                   Store& store) {
+                                   Store& store, std::function<bool()> isDataDeleted) {
   const Pool pool = std::make_shared<raftnet::WorkerPool>();
   const auto metrics = [flags, &store] { return metricsOf(flags, store); };
   const auto others = raftdaemon::newMemberApi(
@@ -155,6 +156,9 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
     if (!request.path.starts_with(kKeys)) return others(std::move(call));
     if (!isRead && request.method != "PUT" && request.method != "DELETE") {
       return call.answer(raftnet::notFound());
+    }
+    if (!isRead && isDataDeleted()) {
+      return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
     }
     if (auto refusal = quotaError(call, flags, store)) return call.answer(*refusal);
     const auto& read = isSerializable(request) ? local : readers;

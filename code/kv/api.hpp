@@ -12,6 +12,7 @@
 // Tested by kv/api_test.cpp.
 #pragma once
 
+#include <functional>
 #include <string>
 
 #include "kv/store.hpp"
@@ -22,8 +23,10 @@
 namespace kv {
 
 /// Returns the handler for all routes of raftkv. `server` and `store` must outlive it.
-raftnet::HttpServer::Handle newApi(const raftdaemon::Flags& flags, server::Server& server,
-                                   Store& store);
+/// The handler rejects all writes while `isDataDeleted` returns true.
+raftnet::HttpServer::Handle newApi(
+    const raftdaemon::Flags& flags, server::Server& server, Store& store,
+    std::function<bool()> isDataDeleted = [] { return false; });
 raftnet::HttpServer::Handle newApi(const std::string& name, server::Server& server,
                                    Store& store);
 

@@ -363,7 +363,9 @@ class Routes : public testing::Test {
     options.readIndexRetry = options.electionTimeout;
     server_ = *server::Server::start(disk_, std::move(options), store_);
     while (server_->status().applied < members) csp::yield();
-    const auto handle = [api = newApi(flags_, *server_, store_)](raftnet::HttpCall call) {
+    const auto api =
+        newApi(flags_, *server_, store_, [this] { return isDeleted_.load(); });
+    const auto handle = [api](raftnet::HttpCall call) {
       raftnet::HttpRequest& request = call.request();
       if (request.query.contains("late")) request.came -= raftnet::kRequestTimeout;
       api(std::move(call));
@@ -390,6 +392,8 @@ class Routes : public testing::Test {
     m.term = 2;
     EXPECT_FALSE(server_->process({}, std::move(m)));
   }
+
+  csp::Atomic<bool> isDeleted_ = false;
 
   // Returns the value of a metric, or -1 if it is missing.
   double metric(const std::string& name) {
@@ -456,6 +460,20 @@ TEST_F(Routes, TheQuotaAdmitsAPutThatFitsExactlyAndEveryDeletion) {
   EXPECT_EQ(send("DELETE", "/kv/a"), "204 ");
   expectLike(send("PUT", "/kv/a", "123456"), "507 *");
   expectLike(metricsOf(flags_, store_), "*\netcd_server_quota_backend_bytes 10\n");
+}
+
+TEST_F(Routes, OnlyWritesAreRejectedWhileTheDataIsDeleted) {
+  start(1);
+  EXPECT_EQ(send("PUT", "/kv/a", "1"), "204 ");
+  isDeleted_ = true;
+  expectLike(send("PUT", "/kv/a", "2"), "507 this member rejects writes, because *");
+  expectLike(send("DELETE", "/kv/a"), "507 this member rejects writes, because *");
+  EXPECT_EQ(send("GET", "/kv/a"), "200 1");
+  expectLike(send("GET", "/snapshot"), "200 *");
+  expectLike(send("POST", "/members", R"({"peerURLs": ["unix:2"], "isLearner": true})"),
+             "201 *");
+  isDeleted_ = false;
+  EXPECT_EQ(send("DELETE", "/kv/a"), "204 ");
 }
 
 TEST_F(Routes, ALimitAboveOneBatchOfKeysIsExact) {

@@ -87,6 +87,7 @@ int main(int argc, char** argv) {
   backend::Backend backend(failToApply);
   raftdaemon::Process process(argc, argv, defaults);
   etcdserver::Service service = startMember(process, backend);
+  service.isDataDeleted = process.deletionCheck();
   server::Server& server = service.server;
 #if STAGE >= LEASE
   etcdserver::Primary primary(service, process.peers());

@@ -17,5 +17,5 @@ int main(int argc, char** argv) {
   kv::Store store;
   raftdaemon::Process process(argc, argv);
   server::Server& server = process.start(store);
-  process.run(kv::newApi(process.flags, server, store));
+  process.run(kv::newApi(process.flags, server, store, process.deletionCheck()));
 }

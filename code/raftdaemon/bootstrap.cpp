@@ -137,8 +137,10 @@ std::optional<Identity> storedIdentity(const Flags& flags, fs::Directory& direct
   if (known.error() == std::errc::illegal_byte_sequence) {
     failPermanently(text(flags.dataDir, "/identity is damaged"), rejoinAdvice(isAlone));
   }
+  const std::string otherwise =
+      isDiskFailure(known.error()) ? rejoinAdvice(isAlone) : "check the file";
   fail(text(flags.dataDir, "/identity: ", known.error().message()),
-       remedyForFilesIn(flags.dataDir, known.error(), rejoinAdvice(isAlone)));
+       remedyForFilesIn(flags.dataDir, known.error(), otherwise));
 }
 
 std::string remedyForOtherCluster([[maybe_unused]] const Flags& flags) {
@@ -296,8 +298,8 @@ void persistIdentity(const Identity& identity, const Flags& flags,
   const bool isSaved =
       server::loadIdentity(directory) == base::Result<Identity>(identity);
   if (const auto error = isSaved ? base::Error() : saveIdentity(directory, identity)) {
-    fail(text(flags.dataDir, ": ", error.message()),
-         remedyForFilesIn(flags.dataDir, error, "check the disk"));
+    fail(text(flags.dataDir, "/identity: ", error.message()),
+         remedyForFilesIn(flags.dataDir, error, "check the disk, and start again"));
   }
 #if STAGE >= API
   // The member can run without the owner file and the guard, and the next start tries

@@ -327,7 +327,9 @@ TEST(PersistIdentity, ExitsIfTheDiskFails) {
     disk.failNextSync();
     persistIdentity(kAdded, {.dataDir = "d"}, disk);
   };
-  expectLike(outcomeOf(persist), "exit 1: d: Input/output error — check the disk\n");
+  expectLike(
+      outcomeOf(persist),
+      "exit 1: d/identity: Input/output error — check the disk, and start again\n");
 }
 
 }  // namespace

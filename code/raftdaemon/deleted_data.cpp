@@ -112,10 +112,12 @@ std::string describeTakeover(const Flags& flags) {
 }  // namespace
 
 WatchedDirectory::WatchedDirectory(std::unique_ptr<fs::Directory> inner,
-                                   const Flags& flags, raft::Logger log)
+                                   const Flags& flags, raft::Logger log,
+                                   server::ErrorFiles errorFiles)
     : inner_(std::move(inner)),
       flags_(flags),
       log_(std::move(log)),
+      errorFiles_(std::move(errorFiles)),
       descriptor_(openDescriptor(flags.dataDir)) {
   ::flock(descriptor_, LOCK_SH | LOCK_NB);  // for isWatchedByMember()
   if (const auto names = inner_->names()) {
@@ -129,9 +131,15 @@ WatchedDirectory::~WatchedDirectory() {
 
 void WatchedDirectory::check() {
   if (const auto name = findDeletedFile()) {
+    isDataDeleted_ = true;
     log_(raft::Level::Failure, describeDeletion(flags_, *name));
   } else if (isPathTakenOver()) {
+    isDataDeleted_ = true;
     log_(raft::Level::Failure, describeTakeover(flags_));
+  } else if (isDataDeleted_ && namesOnDisk(*inner_)) {  // a failed search finds nothing
+    isDataDeleted_ = false;
+    log_(raft::Level::Info,
+         base::text("the data in the directory ", flags_.dataDir, " is complete again"));
   }
 }
 
@@ -149,6 +157,7 @@ bool WatchedDirectory::mayContinueAfter(fs::Error error) {
   const auto name = findDeletedFile();
   if (!name || !isSegmentName(*name)) return false;
   if (inner_->open(*name).error() != kNotFound) return false;
+  isDataDeleted_ = true;
   logOnce("deletion", describeDeletion(flags_, *name));
   return true;
 }
@@ -171,11 +180,17 @@ std::optional<std::string> WatchedDirectory::findDeletedFile() {
 }
 
 std::vector<std::string> WatchedDirectory::findMissingFiles() {
-  std::vector<std::string> needed = neededForStart(stored());
-  const auto names = namesOnDisk(*inner_);
-  if (!names || needed.empty()) return {};
+  const std::vector<std::string> needed = neededForStart(stored());
+  if (needed.empty()) return {};
   // The log locks its newest segment, so a file of that name without a lock is a copy.
   if (isSegmentName(needed.front()) && inner_->open(needed.front())) return {needed[0]};
+  return findAbsentFiles();
+}
+
+std::vector<std::string> WatchedDirectory::findAbsentFiles() const {
+  std::vector<std::string> needed = neededForStart(stored());
+  const auto names = namesOnDisk(*inner_);
+  if (!names) return {};
   std::erase_if(needed, [&](const std::string& name) {
     return std::ranges::binary_search(*names, name);
   });
@@ -215,8 +230,19 @@ fs::Result<fs::FilePtr> WatchedDirectory::create(const std::string& name) {
   return file;
 }
 
-// The member never reads a temporary file again, but it needs any other file.
+bool WatchedDirectory::hasLostState(const std::string& snapshot) const {
+  if (!stored().contains(snapshot + ".db")) return false;
+  const auto names = namesOnDisk(*inner_);
+  return names && !std::ranges::binary_search(*names, snapshot + ".db");
+}
+
+// The member never reads a temporary file again, but it needs any other file. A start
+// would take a snapshot without its state file for the snapshot of an empty store.
 fs::Error WatchedDirectory::rename(const std::string& from, const std::string& to) {
+  const fs::Error notFound = make_error_code(kNotFound);
+  if (isSnapshotName(to) && hasLostState(to) && !mayContinueAfter(notFound)) {
+    return errorFiles_.record(notFound, base::text(flags_.dataDir, "/", to, ".db"));
+  }
   forget(from);
   const fs::Error error = inner_->rename(from, to);
   if (error && !(from.ends_with(".tmp") && mayContinueAfter(error))) return error;

@@ -2,6 +2,7 @@
 #include "raftdaemon/deleted_data.hpp"
 
 #include <gtest/gtest.h>
+#include <sys/resource.h>
 
 #include <filesystem>
 #include <memory>
@@ -90,6 +91,8 @@ class DeletedData : public testing::Test {
     EXPECT_NE(deletedPath(), "nothing");
     advance();
     EXPECT_NE(deletedPath(), "nothing");
+    directory_.check();
+    EXPECT_TRUE(directory_.isDataDeleted());
   }
 
   // Starts a new segment, and runs `action` just before its temporary file is renamed.
@@ -113,9 +116,10 @@ class DeletedData : public testing::Test {
   Action beforeRename_;
   const Flags flags_{.dataDir = "d"};
   std::string log_;
+  const server::ErrorFiles errorFiles_;
   WatchedDirectory directory_{
       std::make_unique<InterruptedDirectory>(beforeListing_, beforeRename_), flags_,
-      [this](raft::Level, const std::string& line) { log_ += line + "\n"; }};
+      [this](raft::Level, const std::string& line) { log_ += line + "\n"; }, errorFiles_};
   snap::DiskStorage storage_ = *snap::DiskStorage::create(directory_, "", kSegmentBytes);
   raft::Index index_ = 0;
 };
@@ -150,9 +154,26 @@ TEST_F(DeletedData, EachNeededFileIsReportedUntilItIsPutBack) {
     const std::string path = pathsOf(suffix).back();
     std::filesystem::rename(path, "aside");
     EXPECT_EQ(deletedPath(), path);
+    directory_.check();
+    EXPECT_TRUE(directory_.isDataDeleted());
     std::filesystem::rename("aside", path);
     EXPECT_EQ(deletedPath(), "nothing");
+    directory_.check();
+    EXPECT_FALSE(directory_.isDataDeleted());
   }
+  EXPECT_TRUE(hasLogged("the data in the directory d is complete again")) << log_;
+}
+
+TEST_F(DeletedData, ACheckThatCannotListTheDirectoryDoesNotEndTheReport) {
+  std::filesystem::remove("d/identity");
+  directory_.check();
+  rlimit before{};
+  ::getrlimit(RLIMIT_NOFILE, &before);
+  const rlimit noFiles{0, before.rlim_max};
+  ::setrlimit(RLIMIT_NOFILE, &noFiles);
+  directory_.check();
+  ::setrlimit(RLIMIT_NOFILE, &before);
+  EXPECT_TRUE(directory_.isDataDeleted());
 }
 
 TEST_F(DeletedData, ARenamedDirectoryIsReportedOnlyWhileAnotherHasItsName) {
@@ -165,11 +186,13 @@ TEST_F(DeletedData, ARenamedDirectoryIsReportedOnlyWhileAnotherHasItsName) {
   directory_.check();
   EXPECT_TRUE(hasLogged("--data-dir d now names another directory")) << log_;
   EXPECT_FALSE(hasLogged("deleted")) << log_;
+  EXPECT_TRUE(directory_.isDataDeleted());
 
   log_.clear();
   std::filesystem::rename("renamed", "d");
   directory_.check();
-  EXPECT_EQ(log_, "");
+  EXPECT_EQ(log_, "the data in the directory d is complete again\n");
+  EXPECT_FALSE(directory_.isDataDeleted());
 }
 
 TEST_F(DeletedData, AFailedRenameOfASegmentIsAnErrorWhileTheLogExists) {
@@ -187,6 +210,19 @@ TEST_F(DeletedData, AFailedRenameOfAnyOtherFileIsAnErrorWhileTheLogExists) {
 TEST_F(DeletedData, AFailedRenameIsIgnoredOnlyAfterTheDeletionIsLogged) {
   EXPECT_FALSE(cutSegment([] { std::filesystem::remove_all("d"); }));
   EXPECT_TRUE(hasLogged("the data in the directory d has been deleted")) << log_;
+  EXPECT_TRUE(directory_.isDataDeleted());
+}
+
+TEST_F(DeletedData, ASnapshotWhoseStateFileWasDeletedIsNotSavedWhileTheLogExists) {
+  const std::vector<std::string> snapshots = pathsOf(".snap");
+  ASSERT_FALSE(cutSegment([] {}));
+  const raftpb::SnapshotMetadata at = {.index = index_, .term = 1};
+  ASSERT_FALSE(storage_.saveState(at, [](fs::File& file) { return file.write(0, "s"); }));
+  const std::string state = pathsOf(".snap.db").back();
+  std::filesystem::remove(state);
+  EXPECT_EQ(errorFiles_.pathOf(storage_.save({}, {}, {.metadata = at})), state);
+  EXPECT_EQ(pathsOf(".snap"), snapshots);
+  EXPECT_TRUE(directory_.findAbsentFiles().empty());
 }
 
 TEST_F(DeletedData, ADeletedStateFileIsNotTakenForASnapshotWithoutState) {

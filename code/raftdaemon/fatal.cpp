@@ -110,6 +110,10 @@ std::string remedyFor(base::Error why, const std::string& otherwise) {
   return found == kRemedies.end() ? otherwise : found->remedy;
 }
 
+bool isDiskFailure(base::Error why) {
+  return why == std::errc::io_error || why == std::errc::bad_message;
+}
+
 std::string rejoinAdvice(bool isAlone) {
   const std::string replace =
       "replace the member: move the old directory aside, remove the member and add it "

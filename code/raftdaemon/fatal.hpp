@@ -31,6 +31,10 @@ void enableFailureTimestamps();
 /// newer data format. Returns `otherwise` for any other error.
 std::string remedyFor(base::Error why, const std::string& otherwise);
 
+/// Returns whether `why`, the error of a file operation, means that the disk has failed.
+/// After any other such error the stored data is intact, or a start finds the damage.
+bool isDiskFailure(base::Error why);
+
 /// Returns the remedy for a member whose data is lost or damaged. `isAlone` says whether
 /// it appears to be the cluster's only member.
 std::string rejoinAdvice(bool isAlone);

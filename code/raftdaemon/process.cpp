@@ -96,13 +96,19 @@ std::string remedyForDirectory(const Flags& flags, Error why,
   return remedyForFilesIn(flags.dataDir, why, otherwise);
 }
 
-// A restart can help only if the cause lies outside the data, as with a full disk.
-[[noreturn]] void failOnDirectory(const Flags& flags, const std::string& what, Error why,
+// A restart can help only if the cause lies outside the data, as with a full disk or a
+// temporary file that another program has deleted.
+[[noreturn]] void failOnDirectory(const Flags& flags, const server::ErrorFiles& files,
+                                  const std::string& what, Error why,
                                   const std::string& remedyForDamage) {
-  const std::string line = text(what, ": ", why.message());
+  const std::string line = text(what, ": ", files.describe(why));
   const std::string remedy = remedyForDirectory(flags, why, "");
-  if (remedy.empty()) failPermanently(line, remedyForDamage);
-  fail(line, remedy);
+  if (!remedy.empty()) fail(line, remedy);
+  if (!files.pathOf(why) || isDiskFailure(why)) failPermanently(line, remedyForDamage);
+  fail(line, why == std::errc::no_such_file_or_directory
+                 ? "keep other programs from deleting files in the data directory, and "
+                   "start again; no data is lost"
+                 : "check that file and its file system, and start again");
 }
 
 [[noreturn]] void failOnLostEntries(const std::string& what, fs::Directory& directory) {
@@ -115,7 +121,8 @@ std::string remedyForDirectory(const Flags& flags, Error why,
            "of an intact member"));
 }
 
-[[noreturn]] void failAfterStop(const Flags& flags, fs::Directory& directory, Error why,
+[[noreturn]] void failAfterStop(const Flags& flags, WatchedDirectory& directory,
+                                const server::ErrorFiles& files, Error why,
                                 bool isAlone) {
   const std::string what = text(flags.name, " has stopped");
   if (why == server::lostEntriesError()) failOnLostEntries(what, directory);
@@ -131,7 +138,13 @@ std::string remedyForDirectory(const Flags& flags, Error why,
         "cluster is known to have every write, because a cluster that was forced with "
         "--force-new-cluster may lack some");
   }
-  failOnDirectory(flags, what, why, rejoinAdvice(isAlone) + "; use a new disk");
+  if (const auto absent = directory.findAbsentFiles(); !absent.empty()) {
+    failPermanently(
+        text(what, ": ", files.describe(why), ", and ", flags.dataDir, "/",
+             absent.front(), " is missing"),
+        text("put the missing files back and start again, or ", rejoinAdvice(isAlone)));
+  }
+  failOnDirectory(flags, files, what, why, rejoinAdvice(isAlone) + "; use a new disk");
 }
 
 // The checks of the identity and the start itself all need the stored data, which is read
@@ -158,6 +171,7 @@ rafthttp::PeerWait peerWaitAtStart(fs::Directory& directory,
 }
 
 std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& directory,
+                                            const server::ErrorFiles& files,
                                             server::Application& application,
                                             const csp::RecvChannel<csp::Unit>& signal,
                                             const std::shared_ptr<LogLines>& log,
@@ -167,7 +181,7 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
                         }};
   // This step changes the log, so it comes before any other step reads the log.
   if (const Error error = applyForceFlag(flags, directory, application, peer.logger)) {
-    failOnDirectory(flags, flags.dataDir, error, rejoinAdvice(true));
+    failOnDirectory(flags, files, flags.dataDir, error, rejoinAdvice(true));
   }
   warnAboutPlainUrls(flags, peer.logger);
   std::optional<server::Diagnosis> diagnosis = diagnoseOwnData(flags, directory);
@@ -212,7 +226,7 @@ std::unique_ptr<server::Server> startServer(Flags flags, fs::Directory& director
       failPermanently(describe(*found->damage, flags.dataDir),
                       server::remedyFor(directory, flags.dataDir));
     }
-    failOnDirectory(flags, flags.dataDir, started.error(),
+    failOnDirectory(flags, files, flags.dataDir, started.error(),
                     rejoinAdvice(members.size() == 1));
   }
   persistIdentity(identity, flags, directory);
@@ -278,17 +292,17 @@ Process::Process(int argc, char** argv, Flags defaults)
   raftnet::raiseOpenFileLimit();
   const auto orFail = [this](auto found) {
     if (found.error() == std::errc::io_error) {
-      failOnDirectory(flags, "--data-dir " + flags.dataDir, found.error(),
+      failOnDirectory(flags, errorFiles_, "--data-dir " + flags.dataDir, found.error(),
                       "check the disk");
     }
     if (!found) {
-      fail(text("--data-dir ", flags.dataDir, ": ", found.error().message()),
+      fail(text("--data-dir ", flags.dataDir, ": ", errorFiles_.describe(found.error())),
            remedyForDirectory(flags, found.error(),
                               "use a directory that this user can write to"));
     }
     return *std::move(found);
   };
-  directory_ = orFail(openDataDirectory(flags));
+  directory_ = errorFiles_.watch(orFail(openDataDirectory(flags)), flags.dataDir);
   lock_ = orFail(lockDirectory(flags, *directory_));
 #if STAGE >= API
   checkDataDirOwner(flags, *directory_);
@@ -318,9 +332,9 @@ server::Server& Process::start(server::Application& application) {
 
   directory_ = std::make_unique<WatchedDirectory>(
       withSnapshotLog(std::move(directory_), log_), flags,
-      [log = log_](auto level, auto& line) { (*log)(level, line); });
-  server_ =
-      startServer(flags, *directory_, application, signal_, log_, *startupListener_);
+      [log = log_](auto level, auto& line) { (*log)(level, line); }, errorFiles_);
+  server_ = startServer(flags, *directory_, errorFiles_, application, signal_, log_,
+                        *startupListener_);
   log_->knows([&server = *server_, first = log_->members()] {
     auto members = server.members();  // empty until the first entries are applied
     return members.empty() ? first : members;
@@ -329,6 +343,11 @@ server::Server& Process::start(server::Application& application) {
   warnAboutDataDirectory(flags, *log_);
   for (const auto& each : peers_) server_->handle(*each);
   return *server_;
+}
+
+std::function<bool()> Process::deletionCheck() const {
+  const auto& watched = dynamic_cast<WatchedDirectory&>(*directory_);  // see start()
+  return [&watched] { return watched.isDataDeleted(); };
 }
 
 void Process::run(raftnet::HttpServer::Handle api) {
@@ -377,7 +396,7 @@ void Process::run(raftnet::HttpServer::Handle api) {
   notifier.join();
   const auto leave = [&] {
     if (!why) std::_Exit(0);
-    failAfterStop(flags, *directory_, why, isAlone);
+    failAfterStop(flags, watched, errorFiles_, why, isAlone);
   };
   // A slow client could delay the shutdown indefinitely.
   const csp::Timer late(csp::fromNow(kShutdownTimeout), leave);

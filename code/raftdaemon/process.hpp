@@ -21,6 +21,7 @@
 #include "raftnet/http_server.hpp"
 #include "server/server.hpp"
 #include "server/storage/data_directory.hpp"
+#include "server/storage/error_files.hpp"
 
 namespace raftdaemon {
 
@@ -40,6 +41,11 @@ class Process {
   /// Serves peers, and clients through `api`, until SIGTERM or SIGINT arrives. Exits with
   /// an error if the member stops by itself.
   void run(raftnet::HttpServer::Handle api);
+
+  /// Returns a function that says whether the member has found its data deleted, in which
+  /// case the program must reject writes: see raftdaemon/deleted_data.hpp. Call it after
+  /// start(). Any thread may call the result while the Process exists.
+  std::function<bool()> deletionCheck() const;
 
   const Flags flags;  ///< The parsed flags.
 
@@ -66,6 +72,7 @@ class Process {
  private:
   const csp::RecvChannel<csp::Unit> signal_;
   const std::shared_ptr<LogLines> log_;
+  const server::ErrorFiles errorFiles_;
   std::unique_ptr<fs::Directory> directory_;
   fs::FilePtr lock_;                                // locks the directory
   std::optional<StartupListener> startupListener_;  // from start() to run()

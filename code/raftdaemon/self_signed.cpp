@@ -72,37 +72,36 @@ Owned<X509> certificateOf(EVP_PKEY* key, const std::string& urls, unsigned years
   return made;
 }
 
-base::Error make(const rafthttp::TlsInfo& files, const std::string& urls, unsigned years,
-                 fs::Directory& directory) {
-  if (isGood(files)) return {};
+void make(const rafthttp::TlsInfo& files, const std::string& urls, unsigned years,
+          fs::Directory& directory) {
+  if (isGood(files)) return;
   const Owned<EVP_PKEY> key(EVP_EC_gen("P-256"), EVP_PKEY_free);
   const Owned<BIO> pem(BIO_new(BIO_s_mem()), BIO_free_all);
   const auto write = [&](const std::filesystem::path& file) {
     std::string text(BIO_ctrl_pending(pem.get()), '\0');
     BIO_read(pem.get(), text.data(), static_cast<int>(text.size()));
-    return fs::replaceFile(directory, file.filename(), text);
+    const base::Error error = fs::replaceFile(directory, file.filename(), text);
+    if (!error) return;
+    fail(base::text(file.string(), ": ", error.message()),
+         remedyFor(error,
+                   "check the disk, or supply certificates instead of generating them"));
   };
   PEM_write_bio_PrivateKey(pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr);
-  if (const base::Error error = write(files.keyFile)) return error;
+  write(files.keyFile);
   PEM_write_bio_X509(pem.get(), certificateOf(key.get(), urls, years).get());
-  return write(files.certFile);
+  write(files.certFile);
 }
 
 }  // namespace
 
 void makeCertificates(const Flags& flags, fs::Directory& directory) {
-  base::Error error;
   if (flags.autoTls) {
-    error = make(flags.clientTls, clientSideUrls(flags) + "," + flags.advertiseClientUrl,
-                 flags.selfSignedCertValidity, directory);
+    make(flags.clientTls, clientSideUrls(flags) + "," + flags.advertiseClientUrl,
+         flags.selfSignedCertValidity, directory);
   }
-  if (flags.peerAutoTls && !error)
-    error =
-        make(flags.tls, flags.advertisePeerUrl, flags.selfSignedCertValidity, directory);
-  if (!error) return;
-  fail(base::text(flags.dataDir, ": ", error.message()),
-       remedyFor(error,
-                 "check the disk, or supply certificates instead of generating them"));
+  if (flags.peerAutoTls) {
+    make(flags.tls, flags.advertisePeerUrl, flags.selfSignedCertValidity, directory);
+  }
 }
 
 }  // namespace raftdaemon

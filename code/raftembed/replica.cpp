@@ -237,7 +237,7 @@ void Replica::Impl::runMonitor() {
 std::string Replica::Impl::waitForFailure() {
   std::string failure;
   const auto onServerEnd = [&](base::Error error) {
-    failure = describeFailure(options_, error);
+    failure = describeFailure(options_, running_, error);
   };
   const auto onListenerEnd = [&](base::Error error) {
     failure = base::text("cannot accept connections: ", error.message(),

@@ -123,11 +123,12 @@ Startup::Startup(const Options& options, Adapter& adapter, const raft::Logger& l
 std::string Startup::lockDirectory() {
   if (!running_.directory) {
     auto directory = server::makeDirectory(options_.directory);
-    if (!directory) return describeFailure(options_, directory.error());
-    running_.directory = *std::move(directory);
+    if (!directory) return describeFailure(options_, running_, directory.error());
+    running_.directory =
+        running_.errorFiles.watch(*std::move(directory), options_.directory);
   }
   const auto names = running_.directory->names();
-  if (!names) return describeFailure(options_, names.error());
+  if (!names) return describeFailure(options_, running_, names.error());
   const auto isHarmless = [](const std::string& name) {
     return name == kLockFile || name == "lost+found" || name.starts_with(kOwnerFile);
   };
@@ -138,7 +139,7 @@ std::string Startup::lockDirectory() {
   }
   auto lock = running_.directory->create(kLockFile);
   if (lock.error() == std::errc::file_exists) lock = running_.directory->open(kLockFile);
-  if (!lock) return describeFailure(options_, lock.error());
+  if (!lock) return describeFailure(options_, running_, lock.error());
   running_.lock = *std::move(lock);
   hasLog_ = server::hasRaftState(*running_.directory);
   return {};
@@ -149,7 +150,7 @@ std::string Startup::checkOwner() {
   if (!hasLog_) return {};
   const auto file = running_.directory->open(kOwnerFile);
   const auto line = file ? (*file)->read(0, kMaxOwnerBytes) : file.error();
-  if (!line) return describeFailure(options_, line.error());
+  if (!line) return describeFailure(options_, running_, line.error());
   if (*line == ownerLine()) return {};
   if (!line->starts_with(kOwnerMark)) {
     return text(options_.directory, "/", kOwnerFile,
@@ -170,7 +171,7 @@ std::string Startup::chooseClusterId() {
   const auto file = running_.directory->open(kClusterIdFile);
   if (file.error() == std::errc::no_such_file_or_directory) return {};
   const auto digits = file ? (*file)->read(0, kMaxOwnerBytes) : file.error();
-  if (!digits) return describeFailure(options_, digits.error());
+  if (!digits) return describeFailure(options_, running_, digits.error());
   logClusterId_ = rafthttp::idFromString(*digits);
   if (logClusterId_ && isLoneFounder()) founder_->clusterId = *logClusterId_;
   if (logClusterId_ || server::loadIdentity(*running_.directory)) return {};
@@ -222,7 +223,7 @@ std::string Startup::listen(std::unique_ptr<httplib::Server> http) {
 std::string Startup::findIdentity() {
   const auto stored = server::loadIdentity(*running_.directory);
   if (stored.error() == std::errc::no_such_file_or_directory) return askPeers();
-  if (!stored) return describeFailure(options_, stored.error());
+  if (!stored) return describeFailure(options_, running_, stored.error());
   if (!hasLog_) {
     return text(options_.directory, " has lost its log; put the files back, or ",
                 kReplace);
@@ -280,7 +281,7 @@ Error Startup::claimDirectory() {
 std::string Startup::startServer() {
   fs::Directory& directory = *running_.directory;
   Error error = hasLog_ ? Error() : claimDirectory();
-  if (error) return describeFailure(options_, error);
+  if (error) return describeFailure(options_, running_, error);
   peer_.id = identity_.id;
   peer_.clusterId = identity_.clusterId;
   // A replica has no client port, but its peers know that it has run only if it has
@@ -305,12 +306,13 @@ std::string Startup::startServer() {
   if (!started) {
     if (!adapter_.failure().empty()) return adapter_.failure();
     const auto found = server::diagnose(directory, identity_.id, kSegmentBytes);
-    if (!found || !found->damage) return describeFailure(options_, started.error());
+    if (!found || !found->damage)
+      return describeFailure(options_, running_, started.error());
     return text(describe(*found->damage, options_.directory), "; ", kReplace);
   }
   running_.server = *std::move(started);
   if (!server::loadIdentity(directory)) error = saveIdentity(directory, identity_);
-  if (error) return describeFailure(options_, error);
+  if (error) return describeFailure(options_, running_, error);
   auto http = rafthttp::newServer(peer_.tls);
   running_.server->handle(*http);
   logForeignPeers(*http, peer_);
@@ -330,7 +332,7 @@ std::string start(const Options& options, Adapter& adapter, const raft::Logger& 
   return {};
 }
 
-std::string describeFailure(const Options& options, Error error) {
+std::string describeFailure(const Options& options, const Running& running, Error error) {
   if (error == rafthttp::Errc::MemberRemoved) {
     return text(
         options.url, " was removed from the cluster; never open ", options.directory,
@@ -342,7 +344,7 @@ std::string describeFailure(const Options& options, Error error) {
   }
   const bool isDamage = error.category() != std::generic_category() ||
                         error == std::errc::illegal_byte_sequence;
-  return text(options.directory, ": ", error.message(), "; ",
+  return text(options.directory, ": ", running.errorFiles.describe(error), "; ",
               isDamage ? kReplace
                        : "check the path, the permissions of the directory and of its "
                          "files, and the free disk space, and "

@@ -24,6 +24,7 @@
 #include "raftembed/replica.hpp"
 #include "rafthttp/listener.hpp"
 #include "server/server.hpp"
+#include "server/storage/error_files.hpp"
 
 namespace raftembed {
 
@@ -34,6 +35,7 @@ struct Running {
     if (server) server->stop();
   }
 
+  server::ErrorFiles errorFiles;  ///< Records the errors of `directory`.
   std::unique_ptr<fs::Directory> directory;
   fs::FilePtr lock;  ///< Keeps other replicas out of the directory.
   std::unique_ptr<server::Server> server;
@@ -48,6 +50,7 @@ std::string start(const Options& options, Adapter& adapter, const raft::Logger& 
 
 /// Returns a message with a remedy for an error that has stopped a server or has kept it
 /// from starting.
-std::string describeFailure(const Options& options, base::Error error);
+std::string describeFailure(const Options& options, const Running& running,
+                            base::Error error);
 
 }  // namespace raftembed

@@ -11,6 +11,7 @@
 #include "apply/etcd34.hpp"
 #include "apply/txn.hpp"
 #include "base/text.hpp"
+#include "etcdserver/rpc/client_writes.hpp"
 #include "etcdserverpb/error.hpp"
 
 namespace etcdserver {
@@ -28,15 +29,6 @@ template <class Predicate>
 bool hasStep(const pb::TxnRequest& r, const Predicate& matches) {
   return std::ranges::any_of(r.success, matches) ||
          std::ranges::any_of(r.failure, matches);
-}
-
-bool hasWrite(const pb::TxnRequest& r) {
-  return hasStep(r, [](const pb::RequestOp& step) {
-    if (const auto* inner = std::get_if<pb::TxnRequest>(&step.request)) {
-      return hasWrite(*inner);
-    }
-    return !std::holds_alternative<pb::RangeRequest>(step.request);
-  });
 }
 
 bool readsAtRevision(const pb::RequestOp& step) {

@@ -6,6 +6,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <utility>
 
@@ -85,6 +86,10 @@ struct Service {
   /// Connects the peer port to the services. Copies of a Service share the object.
   std::shared_ptr<LocalCalls> localCalls = std::make_shared<LocalCalls>();
 #endif
+
+  /// While this function returns true, clients' writes are rejected: see
+  /// raftdaemon/deleted_data.hpp. Set it before the Service is copied.
+  std::function<bool()> isDataDeleted = [] { return false; };
 
   /// Returns the limit on size() in bytes; 0 means no limit.
   std::int64_t quota() const {

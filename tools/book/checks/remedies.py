@@ -52,6 +52,7 @@ def scenarios() -> dict[str, Scenario]:
         message_remedies.new_name_and_address,
         message_remedies.one_member_restored,
         message_remedies.deleted_data,
+        message_remedies.deleted_data_of_a_majority,
         manual_remedies.forced_cluster,
         manual_remedies.forced_by_mistake,
         manual_remedies.lost_majority,

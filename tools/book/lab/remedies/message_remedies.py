@@ -20,6 +20,7 @@ from book.lab.remedies.remedy_sandbox import (
     TIMEOUT,
     Sandbox,
     fingerprint,
+    is_raftkv,
     put,
     require,
     require_keys,
@@ -382,27 +383,50 @@ def _await_deletion_errors(member: Member, count: int) -> list[str]:
     return errors()
 
 
+def _require_rejected_put(sandbox: Sandbox, member: Member) -> None:
+    kv = f"-X PUT -d lost {member.client}/kv/k0"
+    etcd = f"""-d '{{"key": "azA="}}' {member.client}/v3/kv/put"""
+    response = sandbox.shell(f"curl -s {kv if is_raftkv(member) else etcd}")
+    require("this member rejects writes" in response, f"a put has returned {response!r}")
+
+
 def deleted_data(sandbox: Sandbox, program: str) -> None:
-    """Two clusters of one member lose their directory and their files, and keep writing."""
-    without_directory, without_files = both = [
-        sandbox.member(program, name, name) for name in NAMES[:2]
-    ]
-    for member in both:
-        member.command += ["--snapshot-count", "5"]
-        members.begin([member])
-        put(member, "k0", "value0")
-    shutil.rmtree(without_directory.folder)
-    replacing.empty(without_files.folder)
-    for member in both:
-        _await_deletion_errors(member, 1)
-        for _ in range(70):  # more than a segment, and several snapshots
-            put(member, "filler", "x" * 1_000_000)
-        for number in range(1, KEYS):
-            put(member, f"k{number}", f"value{number}")
-        reported = len(_await_deletion_errors(member, 1))
-        sandbox.shell(suggested(_await_deletion_errors(member, reported + 1)[-1]))
-        member.end(signal.SIGKILL)
-        sandbox.restore_by(f"{program} snapshot restore rescue", program)
+    """The only member loses its files for a while, and then its whole directory."""
+    [member] = sandbox.filled(program)
+    aside = sandbox.folder / "aside"
+    aside.mkdir()
+    for file in list(member.folder.iterdir()):
+        file.rename(aside / file.name)
+    _await_deletion_errors(member, 1)
+    _require_rejected_put(sandbox, member)
+    for file in list(aside.iterdir()):
+        file.rename(member.folder / file.name)
+    put(member, f"k{KEYS}", f"value{KEYS}")  # retries until the next check
+
+    reported = len(_await_deletion_errors(member, 1))
+    shutil.rmtree(member.folder)
+    error = _await_deletion_errors(member, reported + 1)[-1]
+    _require_rejected_put(sandbox, member)
+    require_keys(member)
+    sandbox.shell(suggested(error))
+    member.end(signal.SIGKILL)
+    sandbox.restore_by(f"{program} snapshot restore rescue", program, KEYS + 1)
+
+
+def deleted_data_of_a_majority(sandbox: Sandbox, program: str) -> None:
+    """Two members lose their directory and their files, and keep replicating the third's writes."""
+    intact, *both = sandbox.filled(program, "--snapshot-count", "5", size=3)
+    shutil.rmtree(both[0].folder)
+    replacing.empty(both[1].folder)
+    errors = [_await_deletion_errors(member, 1)[0] for member in both]
+    for _ in range(70):  # more than a segment, and several snapshots
+        put(intact, "filler", "x" * 1_000_000)
+    put(intact, f"k{KEYS}", f"value{KEYS}")
+    for member, error in zip(both, errors, strict=True):
+        _require_rejected_put(sandbox, member)
+        require_keys(member, KEYS + 1)
+        sandbox.shell(suggested(error))
+        sandbox.restore_by(f"{program} snapshot restore rescue", program, KEYS + 1)
         (sandbox.folder / "rescue").unlink()
 
 
