@@ -23,7 +23,7 @@ SEED, COMMANDS = 1, 500
 # Each of these pages must keep a session that the page can play.
 PLAYED = (
     *("try-etcd", "life-of-a-put", "mvcc", "apply", "compaction", "v3-api", "leases"),
-    *("membership-api", "kubernetes", "auth"),
+    *("membership-api", "kubernetes", "auth", "watch", "locks"),
 )
 
 
@@ -97,5 +97,5 @@ def _differences(session: shell.Session, printed: list[list[str]]) -> Iterator[s
     for command, lines in zip(session.commands, printed, strict=True):
         has_jobs |= command.text.endswith("&")
         if not shell.matches(command.output, lines, has_jobs):
-            remedy = "correct the page's shell, or extend TERMINAL_ONLY in weave/pages/shell.py"
+            remedy = f"correct the page's shell, or give the session :{shell.PAGE_LACKS}:"
             yield str(command.error(f"in the page, the command prints {lines!r}", remedy))

@@ -91,6 +91,8 @@ const TESTS = {
     const stops = [
       () => reader.field.press("Control+c"),
       () => reader.box.locator(".prompt-next").press("Control+c"),
+      () => reader.box.locator(".prompt-output").press("Control+c"),
+      () => reader.field.dispatchEvent("keydown", { key: "C", ctrlKey: true }), // Caps Lock
       () => reader.press("Ctrl-C"),
     ];
     for (const stop of stops) {
@@ -112,6 +114,65 @@ const TESTS = {
     await reader.press("Run line 7 of 7");
     await reader.isReady();
     deepEqual((await reader.lines()).slice(-4), ["PUT", "color", "green", "^C"]);
+  },
+
+  async "a line behind a watch is echoed with a hint, and clear erases the output"(visit) {
+    const reader = await opened(visit);
+    await reader.enter("etcdctl watch x");
+    await reader.field.fill("etcdctl put x 1");
+    await reader.field.press("Enter");
+    await reader.sees(".is-queued", "etcdctl put x 1");
+    await reader.sees(".is-note", "To the background");
+    await reader.press("To the background");
+    await reader.sees(".is-note", "[1]");
+    await reader.field.fill("clear; etcdctl get x; echo done");
+    await reader.field.press("Enter");
+    await reader.sees(".is-out", "done");
+    deepEqual(await reader.lines(), ["done"]);
+  },
+
+  async "the caption follows ETCDCTL_ENDPOINTS only after export"(visit) {
+    const reader = await opened(visit);
+    await reader.run("ETCDCTL_ENDPOINTS=$client_b; etcdctl put k v");
+    await reader.sees("[data-member=c]", "revision 2");
+    match(await reader.box.locator(".prompt-caption").textContent(), /talks to member a/);
+    await reader.run("export ETCDCTL_ENDPOINTS");
+    await reader.sees(".prompt-caption", "talks to member b");
+  },
+
+  async "a mistyped transaction is offered again"(visit) {
+    const reader = await opened(visit, "chapters/apply");
+    for (const line of [1, 2]) await reader.press(`Run line ${line} of`);
+    await reader.sees(".is-out", "compares:");
+    await reader.field.fill("value(lock) = free");
+    await reader.field.press("Enter");
+    await reader.sees(".is-err", "malformed comparison");
+    await reader.isReady();
+    match(await reader.box.locator(".prompt-next").textContent(), /^Run line 2 of/);
+  },
+
+  async "the card of a removed member says so"(visit) {
+    const reader = await opened(visit);
+    await reader.run("crash c; etcdctl member remove $id_c");
+    await reader.sees("[data-member=c] .cluster-tag", "removed");
+  },
+
+  async "Start again erases a half-typed password"(visit) {
+    const reader = await opened(visit);
+    await reader.enter("etcdctl user add ann");
+    await reader.sees("input[type=password]");
+    await reader.field.fill("secret");
+    await reader.press("Start again");
+    await reader.isReady();
+    equal(await reader.field.inputValue(), "");
+  },
+
+  async "a session that needs a terminal says why, and links to the prompt"({ page, go }) {
+    await go("chapters/locks");
+    const note = page.locator(".b-launcher p", { hasText: "needs a terminal" });
+    match(await note.textContent(), /lacks curl/);
+    match(await note.getByRole("link").getAttribute("href"), /try-etcd\.html$/);
+    await page.getByRole("button", { name: OPEN }).waitFor();
   },
 
   async "a key with markup stays text"(visit) {
@@ -205,6 +266,8 @@ async function playsByTapping(visit, { axe, sideways }) {
     /OK\|\$ crash a\|\$ leader\|[bc] leads\..*\|color\|blue$/,
   );
   await reader.sees("[data-member=a].s-down");
+  await page.evaluate(() => document.documentElement.classList.add("show-back-to-top"));
+  equal(await page.locator(".back-to-top").isVisible(), false, "Back to top covers the controls");
   await reader.press("Server log");
   equal((await sideways(page)) || (await axe(page, ".prompt, .b-shell")), "");
   await page.evaluate(() => (document.body.dataset.theme = "dark"));

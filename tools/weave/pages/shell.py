@@ -21,9 +21,8 @@ LAUNCHER = "./book shell"
 NAMES = "abcde"
 INTERRUPT = "^C"
 IN_PAGE = "in-page"
+PAGE_LACKS = "page-lacks"
 QUESTION = re.compile(r"compares:|(success|failure) requests \(get, put, del\):")  # of `txn -i`
-# The prompt in the pages has no sockets, files or stock etcd, and cannot suspend a job.
-TERMINAL_ONLY = re.compile(r"\b(curl|cat|fill|authenticate|snapshot|kill -STOP)\b|witness|>")
 
 
 @dataclass(frozen=True)
@@ -86,10 +85,14 @@ class Session:
         return [command for block in self.blocks for command in terminal.commands(block)]
 
     @property
+    def lacking(self) -> str:
+        """A command or program that it uses and the prompt in the pages lacks, or ""."""
+        return self.blocks[0].options.get(PAGE_LACKS, "")
+
+    @property
     def is_playable(self) -> bool:
-        """Whether the prompt in the pages can play it. The check `prompt-sessions` then does."""
-        needs_terminal = any(TERMINAL_ONLY.search(each.text) for each in self.commands)
-        return not (needs_terminal or self.launch.join_etcd)
+        """Whether the prompt in the pages offers to play it. The check `prompt-sessions` does."""
+        return not self.lacking
 
     @property
     def is_in_page(self) -> bool:

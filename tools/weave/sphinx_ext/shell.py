@@ -22,7 +22,10 @@ class ShellDirective(base.WeaveDirective):
     optional_arguments = 1
     final_argument_whitespace = True
     has_content = True
-    option_spec = {shell.IN_PAGE: lambda value: directives.choice(value or "", ("", "open"))}
+    option_spec = {
+        shell.IN_PAGE: lambda value: directives.choice(value or "", ("", "open")),
+        shell.PAGE_LACKS: directives.unchanged_required,
+    }
 
     def make(self) -> list[nodes.Node]:
         # Inside some directives, docutils' line numbers are approximate.
@@ -58,8 +61,16 @@ class ShellDirective(base.WeaveDirective):
             "``{prompt}``, because in another shell they could change your own cluster.",
             prompt=session.launch.prompt.strip(),
         )
-        warning = nodes.paragraph("", "", *self.own(where), classes=["b-where"])
-        return launcher("", block, warning, classes=["b-run", "b-launcher"], session=data)
+        why = _(
+            "This session needs a terminal, because :doc:`the prompt in the browser "
+            "</docs/try-etcd>` lacks ``{command}``.",
+            command=session.lacking,
+        )
+        notes = [
+            nodes.paragraph("", "", *self.own(note), classes=["b-where"])
+            for note in ([where] if session.is_playable else [why, where])
+        ]
+        return launcher("", block, *notes, classes=["b-run", "b-launcher"], session=data)
 
 
 def _command(command: terminal.Command, index: int, prompt: str) -> str:

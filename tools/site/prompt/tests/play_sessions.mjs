@@ -6,6 +6,7 @@ import { Reader } from "./reader.mjs";
 
 const INTERRUPT = "^C";
 const PATIENCE_MS = 120_000;
+const READING_MS = 5000;
 
 async function play(reader, { text, output, typed }) {
   const { shell, cluster } = reader;
@@ -31,7 +32,7 @@ async function play(reader, { text, output, typed }) {
     return lines;
   }
   // A reader needs a moment for the next line, and a job's output may come later still.
-  await cluster.advance(500);
+  await cluster.advance(READING_MS);
   if (shell.jobs.length) await cluster.advance(PATIENCE_MS, () => screen().length >= output.length);
   return screen();
 }
