@@ -30,6 +30,9 @@ jobs:
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
       - run: .ci/forbid-skips .ci/run
+      - run: >-
+          .ci/forbid-skips ./book test --only prompt-terminal --only prompt-etcdctl
+          --only etcd-stack --only etcd-recovery
       - if: always()
         run: df -h .
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source

@@ -88,6 +88,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "the prompt prints what the pages show, in every session that it offers to play",
             prompt_shell.sessions,
             (*PROMPT_SHELL, "chapters", "docs"),
+            depth=Depth.DEEP,
             needs=("prompt",),
             has_tests=True,
         ),

@@ -5,7 +5,7 @@ import re
 import pytest
 
 from book.checks import display, registry, selection
-from book.checks.outcome import Outcome
+from book.checks.outcome import Depth, Outcome
 from book.common import process
 from book.common.paths import ROOT
 
@@ -18,8 +18,13 @@ def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
     names = set(selection.by_name(checks, re.findall(r"--only (\S+)", workflow)).reasons)
     assert {"exercises-log", "outputs-log", "breaks-log", "grading"} <= names
     assert {"asan", "tsan", "simulation", "power-cuts"} <= names
-    # The checks of a chapter build their stage themselves.
-    assert all(set(c.needs) <= names for c in checks if c.name in names and not c.chapter)
+    assert {"prompt-terminal", "prompt-etcdctl", "etcd-stack", "etcd-recovery"} <= names
+    # The job `test` begins with .ci/run, and the checks of a chapter build their stage themselves.
+    in_ci = {c.name for c in checks if c.depth != Depth.ALL}
+    assert "prompt-sessions" in in_ci
+    for job, earlier in zip(workflow.split("\n  long-checks:\n"), (in_ci, set()), strict=True):
+        own = set(selection.by_name(checks, re.findall(r"--only (\S+)", job)).reasons)
+        assert all(set(c.needs) <= own | earlier for c in checks if c.name in own and not c.chapter)
 
 
 @pytest.mark.parametrize(
