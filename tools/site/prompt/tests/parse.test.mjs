@@ -10,10 +10,12 @@ import { Incomplete, parse } from "../js/shell/parse.js";
 import { Shell } from "../js/shell/shell.js";
 import { randomOf } from "./random.mjs";
 
+/** A cluster without members, whose time never passes. */
+const cluster = { now: 0, members: new Map(), boot() {}, sleep: () => new Promise(() => {}) };
+
 /** Returns the standard output of the text, or null if the shell refuses it or waits for more. */
 async function outputOf(text) {
   const events = [];
-  const cluster = { now: 0, members: new Map(), boot() {} };
   const shell = new Shell(cluster, { onOutput: (event) => events.push(event) });
   await shell.boot();
   shell.enter(text);
@@ -66,10 +68,7 @@ test("an open quote, pipe or here-document asks for another line", () => {
 
 test("the rest of a pasted loop does not run after its first line was refused", async () => {
   const events = [];
-  const shell = new Shell(
-    { members: new Map(), boot() {} },
-    { onOutput: (e) => events.push(e.kind) },
-  );
+  const shell = new Shell(cluster, { onOutput: (e) => events.push(e.kind) });
   await shell.boot();
   shell.enter("while false\ndo\necho body\ndone");
   await new Promise(setImmediate);
