@@ -66,6 +66,12 @@ class RaftCategory final : public std::error_category {
       case Errc::StepMalformed:
         return "raft: cannot step a message that no node would send";
 #endif
+#if STAGE >= API
+      case Errc::ProposalRejected:
+        return "raft proposal dropped";
+      case Errc::ProposalWithdrawn:
+        return "the proposal was withdrawn before it reached Raft";
+#endif
     }
     return "unknown error " + std::to_string(code);
   }

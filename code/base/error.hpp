@@ -56,6 +56,13 @@ enum class Errc {
   StepMisdelivered,  ///< a message for another node
   StepMalformed,     ///< a message that no node that keeps the rules would send
 #endif
+#if STAGE >= API
+
+  /// This member's Raft dropped the proposal, so it is in no log. A call that also waits
+  /// for the entry to be applied returns this error instead of ProposalDropped.
+  ProposalRejected,
+  ProposalWithdrawn,  ///< The proposal has not reached Raft, and may be offered again.
+#endif
 };
 
 /// The table of texts behind Errc.

@@ -57,6 +57,10 @@ class Call {
   /// Returns whether the client has gone or its deadline has passed.
   virtual bool isOver() const = 0;
 
+  /// Like isOver(), but also true at once for an HTTP/1 client that has closed its side
+  /// of the connection: see raftnet::kMinAbandonedAge.
+  virtual bool hasHungUp() const { return isOver(); }
+
   /// If the connection has many unread responses, ends this object and returns true; the
   /// handler gets the call again after the client has read them. Use it only for calls
   /// that have changed nothing.

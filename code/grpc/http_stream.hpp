@@ -53,6 +53,8 @@ class HttpStream final : public raftnet::Http2Stream {
   void answer(const raftnet::HttpResponse& response,
               const raftnet::HttpHeaders& headers) override;
 
+  bool isOver() const override { return call_->isOver(); }
+
   /// Sets the status and headers of a response whose body is then written in parts
   /// through body(). Only the first call has an effect.
   void begin(int status, const char* contentType, const raftnet::HttpHeaders& headers);

@@ -1,6 +1,9 @@
 // The routes that read and write keys. Tested by kv/api_test.cpp.
 #include "kv/api.hpp"
 
+#if STAGE >= API
+#include <algorithm>
+#endif
 #include <functional>
 #include <memory>
 #include <set>
@@ -12,8 +15,14 @@
 #include "kv/store_metrics.hpp"
 #include "raftdaemon/admin_api.hpp"
 #include "raftdaemon/deleted_data.hpp"
+#if STAGE >= API
+#include "raftdaemon/departure.hpp"
+#endif
 #include "raftnet/batcher.hpp"
 #include "raftnet/responses.hpp"
+#if STAGE >= API
+#include "server/offer.hpp"
+#endif
 #include "server/propose.hpp"
 
 namespace kv {
@@ -84,15 +93,47 @@ void answerAll(std::vector<HttpCall>& calls, server::Server& server,
   }
 }
 
+#if STAGE >= API
+// Proposes `together`, which has one change for each call, and waits until it is applied.
+// A call whose client leaves before the event loop takes the entry is removed from both.
+base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& server,
+                                     Store& store, Request& together,
+                                     std::vector<HttpCall>& calls) {
+  const auto isDeparted = [&](const HttpCall& call) {
+    return raftdaemon::hasLeft(call.request(), server);
+  };
+  const auto isWanted = [&] { return std::ranges::none_of(calls, isDeparted); };
+  const auto currentEntry = [&]() -> std::optional<std::string> {
+    for (auto i = std::ssize(calls); i-- > 0;) {
+      const auto call = calls.begin() + i;
+      if (!isDeparted(*call)) continue;
+      call->answer(raftnet::responseFor(base::Errc::Canceled));
+      calls.erase(call);
+      together.changes.erase(together.changes.begin() + i);
+    }
+    if (calls.empty()) return std::nullopt;
+    return together.encode(server.format());
+  };
+  const auto applied = server::offerAndWait(ctx, server, store.applied, together.id,
+                                            isWanted, currentEntry);
+  const bool isFull = applied.error() == std::errc::no_buffer_space;
+  return isFull ? Error(base::Errc::ProposalRejected) : applied;
+}
+
+#endif
 Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
   const auto ids = std::make_shared<server::RequestIds>(server.status().id);
   const auto write = [&server, &store, ids](std::vector<HttpCall> calls) {
     const raftnet::Deadline deadline(calls.front().request());
     Request together{.id = ids->next()};
     for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
+#if STAGE >= API
+    const auto applied = offerChanges(deadline.ctx, server, store, together, calls);
+#else
     const auto applied =
         server::proposeAndWait(deadline.ctx, server, store.applied, together.id,
                                together.encode(server.format()));
+#endif
     answerAll(calls, server,
               [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
   };

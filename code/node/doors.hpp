@@ -13,8 +13,15 @@
 // Tested by node/front_door_test.cpp.
 #pragma once
 
+#if STAGE >= API
+#include <memory>
+
+#endif
 #include "base/error.hpp"
 #include "csp/channel.hpp"
+#if STAGE >= API
+#include "node/offers.hpp"
+#endif
 #if STAGE >= RUN_LOOP
 #include "raft/ready.hpp"
 #include "raft/status.hpp"
@@ -70,6 +77,11 @@ struct Doors {
   Channel<raftpb::ConfChangeV2> confc = Channel<raftpb::ConfChangeV2>::make(0, "confc");
   Channel<raftpb::ConfState> confstatec =
       Channel<raftpb::ConfState>::make(0, "confstatec");
+#endif
+#if STAGE >= API
+
+  /// Records which of the proposals of Node::offer the loop has passed to Raft.
+  std::shared_ptr<Offers> offers = std::make_shared<Offers>();
 #endif
 };
 

@@ -4,9 +4,6 @@
 #include <memory>
 #include <tuple>
 #include <utility>
-#if STAGE >= LEASE
-#include "raft/propose_in_term.hpp"
-#endif
 
 namespace node {
 
@@ -46,8 +43,8 @@ void Loop::changeLeader() {
 
 void Loop::propose(Proposal p) {
   p.message.from = rawNode_.id();
-#if STAGE >= LEASE
-  const Error verdict = raft::proposeInTerm(rawNode_, std::move(p.message));
+#if STAGE >= API
+  const Error verdict = stepIfClaimed(p);
 #else
   const Error verdict = rawNode_.step(std::move(p.message));
 #endif

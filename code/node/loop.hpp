@@ -54,6 +54,9 @@ class Loop {
 
  private:
   void changeLeader();
+#if STAGE >= API
+  Error stepIfClaimed(Proposal& p);
+#endif
 
   raft::RawNode rawNode_;
   Doors doors_;

@@ -55,6 +55,14 @@ class Node {
   /// Blocks while there is no leader.
   Error propose(const csp::Context& ctx, std::string data);
 
+#if STAGE >= API
+  /// Proposes `entries` in one message, unless `isWanted` returns false when the loop
+  /// takes the message; the result is then Canceled. Unlike propose(), it waits for the
+  /// verdict of a proposal that the loop has taken even if `ctx` ends. Canceled and
+  /// DeadlineExceeded therefore prove that the entries have not reached Raft.
+  Error offer(const csp::Context& ctx, raftpb::Entries entries, IsWanted isWanted);
+
+#endif
   /// Asks the node to campaign. Nil when the loop has heard it.
   Error campaign(const csp::Context& ctx);
 

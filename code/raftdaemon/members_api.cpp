@@ -9,11 +9,17 @@
 #include <string_view>
 
 #include "base/text.hpp"
+#if STAGE >= API
+#include "raftdaemon/departure.hpp"
+#endif
 #include "rafthttp/http.hpp"
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
 #include "raftnet/responses.hpp"
 #include "server/membership/rejection.hpp"
+#if STAGE >= API
+#include "server/offer.hpp"
+#endif
 #if STAGE >= JOIN_ETCD
 #include "server/version/etcd_urls.hpp"
 #endif
@@ -77,7 +83,13 @@ raftnet::HttpResponse change(const raftnet::HttpRequest& request, server::Server
         "remove the members that are down");
   }
   const raftnet::Deadline deadline(request);
+#if STAGE >= API
+  const server::ClientContext client(deadline.ctx,
+                                     [&] { return hasLeft(request, server); });
+  return responseToChange(server.changeMembers(client.get(), type, member));
+#else
   return responseToChange(server.changeMembers(deadline.ctx, type, member));
+#endif
 }
 
 // Returns the member that the body describes, with the ID `id`. If the body is invalid,

@@ -9,10 +9,16 @@
 // Tested by raftnet/batcher_test.cpp and raftnet/worker_pool_test.cpp.
 #pragma once
 
+#if STAGE >= API
+#include <algorithm>
+#endif
 #include <cstddef>
 #include <cstdint>
 #include <deque>
 #include <functional>
+#if STAGE >= API
+#include <iterator>
+#endif
 #include <memory>
 #include <utility>
 #include <vector>
@@ -37,6 +43,20 @@ struct BatchOptions {
   std::size_t maxWaitingJobs = SIZE_MAX;
 };
 
+#if STAGE >= API
+/// Removes the jobs from `first` on that `isObsolete` selects, and returns them, so that
+/// the caller can destroy them after it has released the queue's lock.
+template <class T, class Predicate>
+std::vector<T> extractJobs(std::deque<T>& jobs, typename std::deque<T>::iterator first,
+                           Predicate isObsolete) {
+  const auto obsolete = std::stable_partition(first, jobs.end(), std::not_fn(isObsolete));
+  std::vector<T> extracted(std::make_move_iterator(obsolete),
+                           std::make_move_iterator(jobs.end()));
+  jobs.erase(obsolete, jobs.end());
+  return extracted;
+}
+
+#endif
 /// A queue of jobs of type `T`, which needs a function size() that returns the job's size
 /// in bytes. Any thread may add jobs.
 template <class T>
@@ -72,6 +92,17 @@ class Batcher : private WorkerPool::Queue {
     WorkerPool::wake(worker);
   }
 
+#if STAGE >= API
+  /// Removes and returns the waiting jobs that `isObsolete` selects. The first job stays,
+  /// because a worker may be on its way to it. `isObsolete` must not block.
+  template <class Predicate>
+  std::vector<T> extract(Predicate isObsolete) {
+    const csp::MutexLock lock(pool_->lock_);
+    if (jobs_.empty()) return {};
+    return extractJobs(jobs_, jobs_.begin() + 1, isObsolete);
+  }
+
+#endif
  private:
   struct Jobs final : WorkerPool::Batch {
     explicit Jobs(const Serve& itsServe) : serve(itsServe) {}

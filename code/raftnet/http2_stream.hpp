@@ -22,6 +22,9 @@ class Http2Stream {
 
   /// Sends `response` with the additional `headers`, and ends the stream.
   virtual void answer(const HttpResponse& response, const HttpHeaders& headers) = 0;
+
+  /// Returns whether the client has reset the stream or closed the connection.
+  virtual bool isOver() const { return false; }
 };
 
 /// Returns a request without a body. `target` is the encoded path with its query.

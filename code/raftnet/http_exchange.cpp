@@ -57,6 +57,7 @@ HttpRequest parseRequest(std::string_view method, std::string_view target) {
 
 HttpCall callOf(std::unique_ptr<Http2Stream> stream, HttpRequest request,
                 std::optional<HttpResponse> rejection) {
+  request.hasHungUp = [its = stream.get()] { return its->isOver(); };
   return startCall(*new Exchange{.connection = nullptr,  // HttpCall::answer deletes it
                                  .request = std::move(request),
                                  .response = std::move(rejection),

@@ -160,6 +160,12 @@ struct HttpServer::Daemon {
       connections.markBusy(socketOf(exchange.connection));
       ++calls;
     }
+#if STAGE >= API
+    exchange.request.hasHungUp = [socket = socketOf(exchange.connection)] {
+      pollfd hangUp{.fd = socket, .events = POLLRDHUP, .revents = 0};
+      return ::poll(&hangUp, 1, 0) > 0;
+    };
+#endif
     exchange.loop = &loop;
     MHD_suspend_connection(exchange.connection);
     handle(startCall(exchange));

@@ -7,6 +7,9 @@
 // The library is GNU libmicrohttpd. Tested by kv/api_test.cpp.
 #pragma once
 
+#if STAGE >= API
+#include <chrono>
+#endif
 #include <cstddef>
 #include <functional>
 #include <map>
@@ -29,6 +32,13 @@ inline constexpr unsigned kMaxConnections = 2000;
 /// The default limit on a request's body, which is etcd's: 1.5 MiB.
 inline constexpr std::size_t kMaxRequestBytes = 3U << 19U;
 
+#if STAGE >= API
+/// An HTTP/1 client may close its sending side and still wait for the response, which the
+/// server cannot tell from a disconnect. A request that could be served promptly
+/// therefore counts as abandoned only from this age on.
+inline constexpr std::chrono::seconds kMinAbandonedAge{1};
+
+#endif
 /// A request that has been received completely.
 struct HttpRequest {
   std::string method;
@@ -40,6 +50,11 @@ struct HttpRequest {
   std::vector<std::pair<std::string, std::string>> parameters = {};
 #if STAGE >= LEASE
   bool needsLeader = false;  ///< Set by the header Grpc-Metadata-Hasleader.
+#endif
+#if STAGE >= API
+  /// Returns whether the client has closed the connection, its sending side or the HTTP/2
+  /// stream. It does not block, and may be called until the request is answered.
+  std::function<bool()> hasHungUp = [] { return false; };
 #endif
 };
 

@@ -76,9 +76,18 @@ class Server final : public rafthttp::Raft {
 
 #if STAGE >= API
   /// Proposes several entries in one message, so they are appended consecutively or not
-  /// at all. The caller is not notified if the node drops them. Returns
-  /// std::errc::no_buffer_space while the apply queue is full.
-  Error proposeAll(const csp::Context& ctx, raftpb::Entries entries);
+  /// at all, and waits for the verdict of this member's Raft. Returns ProposalRejected if
+  /// Raft drops them, std::errc::no_buffer_space while the apply queue is full, and
+  /// otherwise the errors of node::Node::offer. The caller is not notified if the leader
+  /// drops a forwarded proposal.
+  Error proposeAll(const csp::Context& ctx, raftpb::Entries entries,
+                   const node::IsWanted& isWanted = {});
+
+  /// Returns whether this member has no leader, or has learned of its leader after
+  /// `then`.
+  bool hasLackedLeaderSince(csp::TimePoint then) const {
+    return lead() == raft::kNone || leaderKnownAt_.load() > then;
+  }
 
   /// Returns the term as of the last Ready, without asking the node.
   raft::Term term() const { return driver_->term(); }
@@ -88,9 +97,9 @@ class Server final : public rafthttp::Raft {
 
 #endif
 #if STAGE >= LEASE
-  /// Like proposeAll, but for entries that this member created as the leader of `term`.
-  /// If that term has ended, the node ignores them and does not forward them to the new
-  /// leader.
+  /// Proposes entries that this member created as the leader of `term`, without waiting
+  /// for the verdict. If that term has ended, the node ignores the entries and does not
+  /// forward them to the new leader.
   Error proposeInTerm(const csp::Context& ctx, raft::Term term, raftpb::Entries entries);
 
   /// Waits until a quorum has confirmed that this member leads, but not for the
@@ -302,6 +311,7 @@ class Server final : public rafthttp::Raft {
   // Each step has another deadline, so the ticker can also count a long step as one tick.
   csp::Atomic<csp::TimePoint> diskDeadline_ = csp::TimePoint::max();
   csp::TimePoint deadlineAtLastTick_ = csp::TimePoint::max();  // only the ticker uses it
+  csp::Atomic<csp::TimePoint> leaderKnownAt_ = csp::TimePoint::min();
 #endif
 #if STAGE >= LEASE
   csp::Atomic<bool> isLearner_ = false;

@@ -211,6 +211,9 @@ void Server::recordRole(const raft::Ready& rd) {
   events_.became(rd.softState->raftState, term);
   const raft::NodeId lead = rd.softState->lead;
   if (lead != raft::kNone && lead != driver_->lead()) ++metrics_.leaderChanges;
+#if STAGE >= API
+  if (lead != driver_->lead()) leaderKnownAt_ = csp::Clock::now();
+#endif
 }
 
 Error Server::recordLoss(const std::string& evidence) {

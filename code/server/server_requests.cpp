@@ -54,10 +54,12 @@ Error Server::submitRead(const csp::Context& ctx, AddRead add) {
 }
 
 #if STAGE >= API
-Error Server::proposeAll(const csp::Context& ctx, raftpb::Entries entries) {
+Error Server::proposeAll(const csp::Context& ctx, raftpb::Entries entries,
+                         const node::IsWanted& isWanted) {
   if (!driver_->acceptsProposals()) return make_error_code(std::errc::no_buffer_space);
-  raftpb::Message m{.type = raftpb::MessageType::MsgProp, .entries = std::move(entries)};
-  return transfer_.pass(ctx, [&] { return node_->step(ctx, std::move(m)); });
+  const auto offer = [&] { return node_->offer(ctx, std::move(entries), isWanted); };
+  const Error verdict = transfer_.pass(ctx, offer);
+  return verdict == base::Errc::ProposalDropped ? base::Errc::ProposalRejected : verdict;
 }
 
 // The ReadConfirmer does not retry, so after a heartbeat interval the caller asks Raft.

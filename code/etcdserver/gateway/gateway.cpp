@@ -1,10 +1,7 @@
 // Converts between JSON and gRPC calls. Tested by etcdserver/gateway/gateway_test.cpp.
 #include "etcdserver/gateway/gateway.hpp"
 
-#include <poll.h>
-
 #include <array>
-#include <chrono>
 #include <memory>
 #include <optional>
 #include <utility>
@@ -172,10 +169,6 @@ grpc::Status statusOfUnserved(const raftnet::HttpRequest& request) {
           "raftetcd does not serve " + request.method + " " + request.path};
 }
 
-// A client may close its sending side and still wait for the response, which the server
-// cannot tell from a disconnect. Only a call older than this counts as abandoned.
-constexpr std::chrono::seconds kMinAbandonedAge{1};
-
 // A call with one response. Over HTTP/1, it occupies its connection until it ends.
 class JsonCall final : public grpc::Call {
  public:
@@ -202,11 +195,10 @@ class JsonCall final : public grpc::Call {
 
   bool isOver() const override {
     if (hasEnded_) return true;
-    if (const auto* stream = grpc::HttpStream::of(call_)) return stream->body().isOver();
-    if (csp::Clock::now() - arrival_ < kMinAbandonedAge) return false;
-    pollfd hangUp{.fd = call_.socket(), .events = POLLRDHUP, .revents = 0};
-    return ::poll(&hangUp, 1, 0) > 0;
+    const bool isYoung = csp::Clock::now() - arrival_ < raftnet::kMinAbandonedAge;
+    return (call_.http2Stream() != nullptr || !isYoung) && hasHungUp();
   }
+  bool hasHungUp() const override { return hasEnded_ || call_.request().hasHungUp(); }
 
   // Waiting calls must leave connections for short calls and /health. The server cannot
   // start a JSON call again, so a call without a slot is rejected and its client retries.

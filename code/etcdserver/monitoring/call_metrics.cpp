@@ -133,6 +133,7 @@ class CountedCall final : public grpc::Call {
 
   const grpc::Request& request() const override { return call_->request(); }
   bool isOver() const override { return call_->isOver(); }
+  bool hasHungUp() const override { return call_->hasHungUp(); }
   std::size_t maxResponseBytes() const override { return call_->maxResponseBytes(); }
   void holdUntilSent(const std::shared_ptr<void>& resource) override {
     call_->holdUntilSent(resource);

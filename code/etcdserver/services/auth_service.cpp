@@ -22,7 +22,7 @@
 #endif
 #include "etcdserver/rpc/responses.hpp"
 #include "raftdaemon/etcd_flags.hpp"
-#include "server/propose.hpp"
+#include "server/offer.hpp"
 
 namespace etcdserver {
 namespace {
@@ -282,9 +282,10 @@ Result<apply::Outcome> AuthService::propose(grpc::Call& call, pb::RequestHeader 
 #if STAGE >= JOIN_ETCD
   if (const Error error = admitAmongEtcds(service_, deadline.ctx, entry)) return error;
 #endif
-  Result<apply::Outcome> outcome =
-      server::proposeAndWait(deadline.ctx, service_.server, service_.backend.applied,
-                             header.id, pb::marshal(entry));
+  const auto isWanted = [&] { return !hasLeft(call, service_.server); };
+  Result<apply::Outcome> outcome = server::offerAndWait(
+      deadline.ctx, service_.server, service_.backend.applied, header.id, isWanted,
+      [&] { return isWanted() ? std::optional(pb::marshal(entry)) : std::nullopt; });
   if (outcome && outcome->refusal) return outcome->refusal;
   return outcome;
 }

@@ -2,6 +2,7 @@
 // etcdserver/v3_server_test.cpp and etcdserver/rpc/responses_test.cpp.
 #include "etcdserver/services/keys.hpp"
 
+#include <algorithm>
 #include <functional>
 #include <memory>
 #include <string_view>
@@ -26,7 +27,7 @@
 #endif
 #include "etcdserver/rpc/responses.hpp"
 #include "raftnet/deferred_wakeups.hpp"
-#include "server/propose.hpp"
+#include "server/offer.hpp"
 
 namespace etcdserver {
 namespace {
@@ -244,6 +245,46 @@ void Keys::finishWrite(Proposed& write, apply::Outcome outcome) {
   });
 }
 
+bool Keys::isWanted(const std::vector<Proposed>& all) const {
+  return std::ranges::none_of(
+      all, [this](const Proposed& each) { return hasLeft(*each.call, service_.server); });
+}
+
+// `all` and `entries` have the same order. The entries must not have reached Raft.
+void Keys::dropDeparted(std::vector<Proposed>& all, raftpb::Entries& entries) {
+  std::vector<Proposed> departed;
+  const raftpb::Entries offered = std::exchange(entries, {});
+  auto entry = offered.begin();
+  for (Proposed& each : std::exchange(all, {})) {
+    const bool stays = !hasLeft(*each.call, service_.server);
+    (stays ? all : departed).push_back(std::move(each));
+    if (stays) entries.push_back(*entry);
+    ++entry;
+  }
+  finishAll(departed, base::Errc::Canceled);
+}
+
+// Offers the batch until the event loop takes it, and returns the outcome of its last
+// entry. Between the offers, the writes whose clients have left leave the batch.
+Result<apply::Outcome> Keys::offerAndWait(AtQuota atQuota, const csp::Context& ctx,
+                                          std::vector<Proposed>& all,
+                                          raftpb::Entries entries) {
+  server::Server& server = service_.server;
+  const auto submit = [&] {
+    return server::offerBriefly(ctx, server, entries, [&] { return isWanted(all); });
+  };
+  while (!all.empty()) {
+    Result<apply::Outcome> last = server::submitAndWait(
+        ctx, server, service_.backend.applied, all.back().id, submit);
+    if (last.error() != base::Errc::ProposalWithdrawn) return last;
+    dropDeparted(all, entries);
+    if (atQuota == AtQuota::LeaveBatch) {  // this thread serves writers_
+      writers_.extract([&](const Job& job) { return hasLeft(*job.call, server); });
+    }
+  }
+  return Error(base::Errc::Canceled);
+}
+
 // The last entry is applied last, so one wait serves the batch. A call that has no
 // outcome by then gets an error meaning that the write may or may not be applied.
 void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs) {
@@ -260,9 +301,7 @@ void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> j
 #endif
   if (all.empty()) return;
   server.metrics().proposalsPending += all.size();
-  const auto submit = [&] { return server.proposeAll(ctx, std::move(entries)); };
-  Result<apply::Outcome> last =
-      server::submitAndWait(ctx, server, service_.backend.applied, all.back().id, submit);
+  Result<apply::Outcome> last = offerAndWait(atQuota, ctx, all, std::move(entries));
   const Error error = last ? Error(base::Errc::ProposalDropped) : last.error();
   if (last) all.back().applied.send(*std::move(last));  // for finishAll
   finishAll(all, error);
@@ -309,6 +348,11 @@ WritePipeline::Batch Keys::prepare(const csp::Context& ctx, std::vector<Job> job
   service_.server.metrics().proposalsPending += all->size();
   batch.lastApplied = all->back().applied;
   batch.finish = [this, all](Error error) { finishAll(*all, error); };
+  batch.isWanted = [this, all] { return isWanted(*all); };
+  batch.dropDeparted = [this, all](WritePipeline::Batch& offered) {
+    dropDeparted(*all, offered.entries);
+    if (!all->empty()) offered.lastApplied = all->back().applied;
+  };
   return batch;
 }
 

@@ -65,6 +65,11 @@ class Keys {
   void raiseNoSpace(const csp::Context& ctx);
   void finishWrite(Proposed& write, apply::Outcome outcome);
   void finishAll(std::vector<Proposed>& all, Error error);
+  bool isWanted(const std::vector<Proposed>& all) const;
+  void dropDeparted(std::vector<Proposed>& all, raftpb::Entries& entries);
+  Result<apply::Outcome> offerAndWait(AtQuota atQuota, const csp::Context& ctx,
+                                      std::vector<Proposed>& all,
+                                      raftpb::Entries entries);
   void writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs);
 #if STAGE >= PERFORMANCE
   bool admissionMayWait() const;

@@ -24,6 +24,7 @@
 #endif
 #include "server/membership/reconfig.hpp"
 #include "server/membership/rejection.hpp"
+#include "server/offer.hpp"
 
 namespace etcdserver {
 namespace {
@@ -133,10 +134,17 @@ Refusal checkDowngradeTarget(std::string_view version, std::string_view cluster)
   return refusal("invalid downgrade target version", Code::InvalidArgument);
 }
 
+Error changeWhileWanted(server::Server& server, const grpc::Call& call,
+                        ConfChangeType type, const MemberInfo& member) {
+  const Deadline deadline(call);
+  const server::ClientContext client(deadline.ctx, [&] { return hasLeft(call, server); });
+  return server.changeMembers(client.get(), type, member);
+}
+
 template <class Response = pb::MemberListResponse>
 void change(const Service& service, grpc::Call& call, ConfChangeType type,
             const MemberInfo& member, Response response = {}) {
-  const Error error = service.server.changeMembers(Deadline(call).ctx, type, member);
+  const Error error = changeWhileWanted(service.server, call, type, member);
   if (error) return call.end(statusOf(error));
   for (const MemberInfo& each : service.server.members()) {
     response.members.push_back(memberOf(each));

@@ -2,7 +2,6 @@
 #include "etcdserver/services/write_pipeline.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <cstdint>
 #include <utility>
 
@@ -10,12 +9,10 @@
 #include "csp/timer.hpp"
 #include "etcdserver/rpc/deadline_groups.hpp"
 #include "raftnet/deferred_wakeups.hpp"
+#include "server/offer.hpp"
 
 namespace etcdserver {
 namespace {
-
-// The longest wait for the node before the thread looks after the other batches.
-constexpr std::chrono::milliseconds kMaxProposeWait{100};
 
 // A new batch needs one write for every so many writes that are in flight.
 constexpr std::size_t kInFlightPerNewWrite = 2;
@@ -91,25 +88,29 @@ std::vector<Job> WritePipeline::takeJobs(std::size_t minWrites) {
   return jobs;
 }
 
-// The node takes no proposal while it has no leader. A call of proposeAll that times out
-// has proposed nothing, so the retry cannot append the entries twice.
+// The event loop takes no proposal while there is no leader. Between the offers, the
+// thread frees the calls whose clients have left, and looks after the batches in flight.
 void WritePipeline::propose(const csp::Context& ctx, std::vector<Job> jobs) {
   Batch batch = prepare_(ctx, std::move(jobs));
-  const raftpb::Entries entries = std::exchange(batch.entries, {});
-  if (entries.empty()) return;
-  while (!ctx.err()) {
-    const auto [soon, cancel] = csp::withTimeout(ctx, kMaxProposeWait);
-    const Error error = server_.proposeAll(soon, entries);
-    cancel();
+  while (!batch.entries.empty()) {
+    const Error error = server::offerBriefly(ctx, server_, batch.entries, batch.isWanted);
     if (!error) {
+      const std::size_t writes = std::exchange(batch.entries, {}).size();
       inFlight_.push_back(
-          {std::move(batch), entries.size(), *ctx.deadline(), server_.termIsOver()});
+          {std::move(batch), writes, *ctx.deadline(), server_.termIsOver()});
       return;
     }
-    if (error != base::Errc::DeadlineExceeded) return batch.finish(error);
+    if (error != base::Errc::ProposalWithdrawn) return batch.finish(error);
+    batch.dropDeparted(batch);
+    takeDepartedJobs();
     finishBatches();
   }
-  batch.finish(ctx.err());
+}
+
+std::vector<Job> WritePipeline::takeDepartedJobs() {
+  const auto isDeparted = [this](const Job& job) { return hasLeft(*job.call, server_); };
+  const csp::MutexLock lock(lock_);
+  return raftnet::extractJobs(waiting_, waiting_.begin(), isDeparted);
 }
 
 // These are the errors of server::submitAndWait. After each, the outcome is unknown.

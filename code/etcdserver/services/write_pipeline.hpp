@@ -8,7 +8,7 @@
 // It can therefore choose the size of the batches: see minBatchWrites().
 //
 // Invariants:
-// - Each batch is proposed at most once, and finished exactly once.
+// - Each write reaches Raft at most once, and is finished exactly once.
 // - A lost batch delays the writes of other batches by at most a poll interval, unless
 //   kMaxBatchesInFlight batches are in flight.
 //
@@ -43,6 +43,9 @@ class WritePipeline {
     csp::Channel<apply::Outcome> lastApplied = {};  ///< Gets the last entry's outcome.
     /// Ends all calls. The calls without an outcome fail with the given error.
     std::function<void(Error)> finish = {};
+    node::IsWanted isWanted = {};  ///< Returns false if one of the clients has left.
+    /// Ends the calls whose clients have left, and removes their entries from the batch.
+    std::function<void(Batch&)> dropDeparted = [](Batch&) {};
   };
 
   /// Makes a batch of the jobs, or of none of them. It must not wait for Raft.
@@ -69,6 +72,7 @@ class WritePipeline {
   std::size_t minBatchWrites(bool isPollDue) const;
   std::vector<Job> takeJobs(std::size_t minWrites);
   void propose(const csp::Context& ctx, std::vector<Job> jobs);
+  std::vector<Job> takeDepartedJobs();
   Error failureOf(const InFlight& proposal) const;
   void finishBatches();
   bool isDone();

@@ -22,13 +22,17 @@ OPTIONAL = ("/oracle/", "/on_lmdb_test")
 # The tests of the printers check the test setup, and not the student's work. The time of a
 # lease's first checkpoint is a choice of the book's server, which a student need not copy.
 # Trees that were written before release 1.5.0 recognize their files by the suffix alone, and
-# accept a torn write whose entries overwrite each other.
+# accept a torn write whose entries overwrite each other. Those from before 1.8.0 neither
+# withdraw a write, nor allow for late ticks, nor poll before they sleep.
 UNGRADED = (
     *OPTIONAL,
     "/printers_test",
     "/first_checkpoint_test",
     "/foreign_files_test",
     "/overwritten_tail_test",
+    "/withdrawal_test",
+    "/late_ticks_test",
+    "/poll_policy_test",
 )
 
 

@@ -1,0 +1,17 @@
+// Decides whether the HTTP client of a write has left. Tested by kv/withdrawal_test.cpp.
+#pragma once
+
+#include "raftnet/http_server.hpp"
+#include "server/server.hpp"
+
+namespace raftdaemon {
+
+/// Returns whether the client of a write has left. A hang-up counts once the request has
+/// the age raftnet::kMinAbandonedAge, and at once after a change of leader, because the
+/// write could otherwise replace a newer one.
+inline bool hasLeft(const raftnet::HttpRequest& request, const server::Server& server) {
+  const bool isOld = csp::Clock::now() - request.came >= raftnet::kMinAbandonedAge;
+  return (isOld || server.hasLackedLeaderSince(request.came)) && request.hasHungUp();
+}
+
+}  // namespace raftdaemon
