@@ -18,9 +18,11 @@ constexpr int kTransferTimeouts = 2;
 Error LeadershipTransfer::transferTo(const csp::Context& ctx, raft::NodeId transferee) {
   const csp::TimePoint end = csp::fromNow(options_.electionTimeout);
   const auto waitUntil = [&](const auto& isDone) {
-    while (!isDone() && csp::Clock::now() < end && !ctx.err() && !until_.context.err()) {
+    while (!isDone()) {
+      if (csp::Clock::now() >= end || ctx.err() || until_.context.err()) return false;
       std::ignore = csp::after(options_.heartbeatInterval / 10).recv();
     }
+    return true;
   };
   const auto hasSuccessor = [&] {
     const raft::NodeId lead = hooks_.status().softState.lead;
@@ -30,9 +32,22 @@ Error LeadershipTransfer::transferTo(const csp::Context& ctx, raft::NodeId trans
   waitUntil([this] { return proposalGate_.isEmpty(); });
   noteTransfer();
   const Error error = hooks_.transferLeadership(ctx, transferee);
-  if (!error) waitUntil(hasSuccessor);
+  if (!error && !waitUntil(hasSuccessor)) awaitAbort(ctx);
   proposalGate_.open();
   return error;
+}
+
+// Raft abandons a transfer after an election timeout of ticks, which fall behind the
+// clock when the process stalls, and drops proposals until then. The ticks also pause
+// while the disk hangs, so the wait needs a limit. It counts polls, which stall with the
+// ticks.
+void LeadershipTransfer::awaitAbort(const csp::Context& ctx) {
+  const csp::Duration interval = csp::Duration(options_.heartbeatInterval) / 10;
+  for (auto polls = kTransferTimeouts * options_.electionTimeout / interval;
+       polls > 0 && !ctx.err() && !until_.context.err(); --polls) {
+    std::ignore = csp::after(interval).recv();
+    if (hooks_.status().leadTransferee == raft::kNone) return;
+  }
 }
 
 // The transferee receives MsgTimeoutNow, and the other voters receive its vote request,

@@ -36,8 +36,8 @@ class LeadershipTransfer {
       : options_(options), until_(until), hooks_(std::move(hooks)) {}
 
   /// Starts a transfer to `transferee`, and holds proposals back until another member
-  /// leads, but for at most an election timeout. Returns an error only if the node did
-  /// not receive the request.
+  /// leads or Raft has abandoned the transfer, which takes about an election timeout.
+  /// Returns an error only if the node did not receive the request.
   Error transferTo(const csp::Context& ctx, raft::NodeId transferee);
 
   /// Waits until this member is not transferring its leadership, and then returns the
@@ -59,6 +59,7 @@ class LeadershipTransfer {
   void flushForwardedProposals();
 
  private:
+  void awaitAbort(const csp::Context& ctx);
   void noteTransfer();
 
   const Options& options_;
