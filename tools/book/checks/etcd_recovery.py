@@ -17,9 +17,11 @@ from book.lab.cluster import etcds
 from book.lab.conformance import peers
 from book.lab.remedies.etcd_operator import PAGE, Operator, blocks
 from book.lab.remedies.etcd_scenarios import SCENARIOS, Scenario
+from book.lab.remedies.etcd_slips import SLIPS
 from book.lab.remedies.services import Cluster
 
 OLDER_VERSIONS = ("3.5", "3.6")
+LAYOUTS = SCENARIOS | SLIPS
 # An address outside the settings, a shell function, or a start of etcd.
 FORBIDDEN = re.compile(r"://|\w\(\)|\betcd\s")
 
@@ -45,7 +47,7 @@ def check(programs: dict[str, str]) -> Outcome:
         for program, path in programs.items():
             shutil.copy(path, folder / program)
         with ThreadPoolExecutor(4) as pool:  # the scenarios mostly wait for etcd's timers
-            outcome = combined(pool.map(partial(play, folder, page, used), SCENARIOS))
+            outcome = combined(pool.map(partial(play, folder, page, used), LAYOUTS))
     if outcome.ok and (unused := page.keys() - used):
         return broken(f"{PAGE}: no scenario runs the blocks {sorted(unused)}")
     return outcome
@@ -54,7 +56,7 @@ def check(programs: dict[str, str]) -> Outcome:
 def play(programs: Path, page: dict[str, str], used: set[str], scenario: Scenario) -> Outcome:
     """Runs one scenario, and adds the names of the blocks that it has run to `used`."""
     title = f"etcd {etcds.version_of(programs / 'etcd')}: {scenario.__name__}"
-    with closing(Cluster(programs, programs / scenario.__name__, SCENARIOS[scenario])) as cluster:
+    with closing(Cluster(programs, programs / scenario.__name__, LAYOUTS[scenario])) as cluster:
         operator = Operator(cluster, page)
         try:
             cluster.begin()

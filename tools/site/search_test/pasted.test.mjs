@@ -142,6 +142,21 @@ for (const [line, name] of [
     "disallowed-v2-content",
   ],
   ["flag provided but not defined: -enable-v2", "flag-not-defined"],
+  [
+    json({ msg: "failed to purge snap db file", error: "open /a/member/snap: permission denied" }),
+    "failed-to-purge",
+  ],
+  [
+    json({ msg: "failed to create WAL", error: "unlinkat /a/wal: device or resource busy" }),
+    "failed-to-create-wal",
+  ],
+  [
+    json({
+      msg: "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))",
+      "environment-variable": "ETCDCTL_ENDPOINTS",
+    }),
+    "conflicting-environment-variable",
+  ],
 ])
   test(`${line} finds the site's entry`, () =>
     assert.equal(built.search(line).pages[0].anchor, `symptom-${name}`));

@@ -26,7 +26,8 @@ from book.lab.remedies import etcd_operator
 def among_etcds() -> list[Check]:
     inputs = TREE + WEAVE + ("tools/book/lab/cluster",)
     after = ("cluster", "seat")  # `seat` builds the same etcds
-    recovery = (*inputs, "tools/book/lab/remedies", etcd_operator.PAGE)
+    pages = (etcd_operator.PAGE, etcd_operator.TROUBLESHOOTING, "chapters")
+    recovery = (*inputs, "tools/book/lab/remedies", *pages)
     return [
         long_check(
             "migrate-secure",
@@ -51,7 +52,7 @@ def among_etcds() -> list[Check]:
             "etcd-stack",
             f"etcd {etcd_stack.VERSION} has the book's call path of a Put, symptoms and remedies",
             etcd_stack.check,
-            (*recovery, etcd_stack.MAP, "chapters"),
+            (*recovery, etcd_stack.MAP),
             after=(*after, "migrate-secure"),
         ),
         long_check(

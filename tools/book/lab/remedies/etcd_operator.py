@@ -9,7 +9,6 @@ from __future__ import annotations
 import os
 import re
 import shlex
-from contextlib import suppress
 from pathlib import Path
 
 from book.common import polling, process
@@ -21,15 +20,32 @@ from book.lab.remedies.services import TIMEOUT_SECONDS, Cluster, Service
 from weave.pages import rst
 
 PAGE = "docs/recovering-etcd.rst"
+TROUBLESHOOTING = "docs/troubleshooting-etcd.rst"
 
 
 def blocks() -> dict[str, str]:
-    """Returns the page's blocks by the last word of their names."""
-    return {
+    """Returns the page's blocks by the last word of their names, and the status command of
+    "Troubleshooting etcd" as `status`."""
+    others = rst.read(ROOT / TROUBLESHOOTING, ROOT).directives
+    status = next(block for block in others if block.name == "code-block")
+    return {"status": "\n".join(status.content).replace("URL1,URL2,URL3", "$client")} | {
         block.options.get("name", f"line {block.line}").split("-")[-1]: "\n".join(block.content)
         for block in rst.read(ROOT / PAGE, ROOT).directives
         if block.name == "code-block"
     }
+
+
+def file_revision(output: str) -> int | None:
+    """Returns the revision in the table of `etcdutl snapshot status`, if there is one."""
+    row = re.search(r"^\W+[0-9a-f]+ \W +(\d+) ", output, re.MULTILINE)
+    return int(row[1]) if row else None
+
+
+def cluster_revision(output: str) -> int:
+    line = re.search(r'^"Revision" : (\d+)$', output, re.MULTILINE)
+    if not line:
+        raise Refusal(f"the cluster's revision is missing from\n{output}")
+    return int(line[1])
 
 
 class Operator:
@@ -54,6 +70,8 @@ class Operator:
             "client": member.address.client,
             "owner": self.cluster.owner,
             "release": self._release,
+            "key": "key-001",
+            "lost": member.lost,
             "ETCDCTL_ENDPOINTS": self.voter.address.client,
         }
         settings = self._block("settings")
@@ -76,19 +94,30 @@ class Operator:
         require(done.ok, f"{names[-1]} failed on {member.name}:\n{done.tail()}")
         return done.output
 
-    def repeat(self, member: Service, name: str) -> str:
-        """Runs a block until it succeeds."""
+    def repeat(self, member: Service, name: str, until: str = "", **values: str | Path) -> str:
+        """Runs a block until it succeeds, or else until it prints `until`, if that is given."""
         attempts: list[process.Done] = []
 
         def succeeds() -> bool:
-            attempts.append(self.attempt(member, name))
-            return attempts[-1].ok
+            attempts.append(done := self.attempt(member, name, **values))
+            return done.ok or bool(until and until in done.output)
 
-        with suppress(Refusal):
+        try:
             polling.until(succeeds, name, TIMEOUT_SECONDS, interval=1)
-        last = attempts[-1] if attempts else self.attempt(member, name)
-        require(last.ok, f"{name} keeps failing on {member.name}:\n{last.tail()}")
-        return last.output
+        except Refusal:
+            if not attempts:
+                raise
+            raise Refusal(
+                f"{name} keeps failing on {member.name}:\n{attempts[-1].tail()}"
+            ) from None
+        return attempts[-1].output
+
+    def expect_refusal(self, member: Service, name: str, reason: str, **values: str | Path) -> None:
+        done = self.attempt(member, name, **values)
+        require(
+            not done.ok and reason in done.output and "ready\n" not in done.output,
+            f"{name} does not refuse with {reason!r} on {member.name}:\n{done.tail()}",
+        )
 
     def settings(self, name: str) -> dict[str, str]:
         return dict(re.findall(r"^([\w-]+): (.*)$", self._block(name), re.MULTILINE))
@@ -99,21 +128,32 @@ class Operator:
     def revision(self, member: Service) -> int:
         """Returns the revision of a stopped member's database file."""
         output = self.run(member, "stopped")
-        rows = re.findall(r"^\W+[0-9a-f]+ \W +(\d+) ", output, re.MULTILINE)
-        require(rows, f"no revision in\n{output}")
-        return int(rows[0])
+        if not (revision := file_revision(output)):
+            raise Refusal(f"no revision in\n{output}")
+        return revision
 
-    def replace(self, member: Service, voter: Service) -> None:
-        self.voter = voter
+    def is_ahead(self, member: Service) -> bool:
+        """Follows step 1 of a replacement, and returns whether the file has the higher revision."""
         member.stop()
-        listed = self.repeat(member, "quorum")
-        require(all(m.address.peer in listed for m in self.cluster.members), f"only\n{listed}")
+        output = self.repeat(member, "quorum", until='"Revision"')
+        require(all(m.address.peer in output for m in self.cluster.members), f"only\n{output}")
+        return (file_revision(output) or 0) > cluster_revision(output)
+
+    def replace(self, member: Service, voter: Service, has_diverged: bool = False) -> None:
+        self.voter = voter
+        require(not self.is_ahead(member) or has_diverged, f"{member.name} is ahead of the cluster")
         self.repeat(member, "remove")
         self.add(member)
 
     def add(self, member: Service) -> None:
         """Follows the replacement from its step 3."""
         self.prepare(member)
+        self.join(member)
+        self.promote(member)
+        self.start(member)
+
+    def join(self, member: Service) -> None:
+        """Follows steps 3 to 5 of a replacement."""
         printed = dict(re.findall(r'^(\w+)="(.*)"$', self.repeat(member, "add"), re.MULTILINE))
         changes = {
             key: printed.get(value.removeprefix("VALUE_OF_"), value)
@@ -124,16 +164,22 @@ class Operator:
         member.configure(changes)
         self.run(member, "aside")
         member.start()
+
+    def promote(self, member: Service) -> None:
+        """Follows step 6, and step 7 until the member is to be started."""
         self.repeat(member, "promote")
         member.stop()
         for file in list(member.wal.glob("join/*")) if member.wal else []:
             file.rename(file.parent.parent / file.name)
-        self.start(member)
 
-    def start(self, member: Service) -> None:
-        """Starts a member with its usual settings, and checks its health."""
+    def start(self, member: Service) -> int:
+        """Starts a member with its usual settings, checks its health and data, and returns the
+        revision that the check has printed."""
         member.restart()
-        self.repeat(member, "health")
+        member.lost = ""
+        output = self.repeat(member, "health")
+        require("\nkey-001\n" in output, f"the check does not read the key:\n{output}")
+        return cluster_revision(output)
 
     def force(self, member: Service) -> None:
         self.prepare(member)
@@ -151,5 +197,6 @@ class Operator:
         else:
             output = self.run(member, "restore", "backup")
         require(output.endswith("ready\n"), "the restore does not print ready")
-        self.start(member)
+        require(len(str(self.start(member))) == 16, "the revision does not have 16 digits")
+        self.run(member, "listening")
         self.voter = member

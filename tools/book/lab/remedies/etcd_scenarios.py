@@ -79,8 +79,9 @@ def replacing_ends_an_empty_second_cluster(cluster: Cluster, operator: Operator)
     cluster.lose_disks(emptied)
     emptied.start()
     cluster.ctl(emptied, "put", "key-999", "value-999")
-    require(good.address.peer not in operator.run(emptied, "quorum"), "the list hides the fault")
-    operator.replace(emptied, good)
+    listed = cluster.ctl(emptied, "member", "list")
+    require(good.address.peer not in listed, "the list hides the fault")
+    operator.replace(emptied, good, has_diverged=True)
     expect_writes(cluster, 5)
 
 
@@ -95,7 +96,7 @@ def undoing_a_forced_start_keeps_the_others_writes(cluster: Cluster, operator: O
     cluster.ctl(forced, "put", "key-999", "value-999")
     forced.stop()
     forced.configure()
-    operator.replace(forced, first)  # the others' services have restarted them
+    operator.replace(forced, first, has_diverged=True)  # the others' services have restarted them
     expect_writes(cluster, 10)
 
 
@@ -126,7 +127,7 @@ def forcing_drops_a_write_not_known_to_be_committed(cluster: Cluster, operator: 
 def a_learner_cannot_be_forced_but_can_be_restored(cluster: Cluster, operator: Operator) -> None:
     voter, learner = cluster.members
     cluster.write(voter)
-    operator.repeat(learner, "remove")
+    cluster.ctl(voter, "member", "remove", f"{cluster.status(learner, 'MemberID'):x}")
     learner.stop()
     cluster.lose_disks(learner)
     operator.repeat(learner, "add")
@@ -238,7 +239,7 @@ def a_failed_step_leaves_the_data_in_place(cluster: Cluster, operator: Operator)
     wrong_hash.write_bytes(backup.read_bytes()[:-32] + bytes(32))
     without_etcdutl.mkdir()
     (without_etcdutl / "etcdctl").symlink_to(cluster.programs / "etcdctl")
-    for name in ("chown", "date", "find", "grep", "ls", "mktemp", "mv", "rmdir"):
+    for name in ("chown", "date", "find", "flock", "grep", "ls", "mktemp", "mv", "rmdir", "true"):
         (without_etcdutl / name).symlink_to(shutil.which(name) or name)
     mistakes: list[tuple[str, str, str | Path]] = [
         ("check", "release", "3.4"),

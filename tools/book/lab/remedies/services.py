@@ -44,6 +44,7 @@ class Service:
         self._manager = members.Member(self.name, folder, "", "", command)
         self.log = self._manager.log
         self.usual: dict[str, str] = {}
+        self.lost = ""  # the files that the operator declares lost
 
     @property
     def database(self) -> Path:
@@ -52,6 +53,13 @@ class Service:
     @property
     def segment(self) -> Path:
         return min((self.wal or self.data / "member/wal").glob("*.wal"))
+
+    @property
+    def pid(self) -> int:
+        """Returns the process ID of the running etcd, which is the manager's only child."""
+        assert self._manager.child
+        manager = self._manager.child.pid
+        return int(Path(f"/proc/{manager}/task/{manager}/children").read_text())
 
     def configure(self, changes: Mapping[str, str] | None = None) -> None:
         """Stores the usual settings with `changes`, for the next start."""
@@ -122,6 +130,7 @@ class Cluster:
         ]
         authority = Authority(folder / "pki")
         self._server, client = authority.server("etcd"), authority.client("operator")
+        self.client_context = client.client_context()
         self.credentials = {
             "ETCDCTL_CACERT": str(client.ca),
             "ETCDCTL_CERT": str(client.cert),
@@ -188,6 +197,15 @@ class Cluster:
             shutil.rmtree(directory.resolve())
             directory.resolve().mkdir(mode=0o700)
             self.give_to_owner(directory.resolve())
+        member.lost = "db,wal"
+
+    def require_password(self, password: str) -> None:
+        """Enables authentication. All later commands log in as root."""
+        first = self.members[0]
+        self.ctl(first, "user", "add", f"root:{password}")
+        self.ctl(first, "user", "grant-role", "root", "root")
+        self.ctl(first, "auth", "enable")
+        self.credentials |= {"ETCDCTL_USER": "root", "ETCDCTL_PASSWORD": password}
 
     def try_ctl(self, member: Service, *words: str | Path) -> process.Done:
         variables = [f"{name}={value}" for name, value in self.credentials.items()]
