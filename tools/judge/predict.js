@@ -7,11 +7,14 @@ import { FILE, linesOf, part, verdict } from "./verdict.js";
 /** Whose lines they can be. */
 export const WHOSE = [N_("the cluster"), N_("the program")];
 
+/** A remark runs to the end of its line. The slashes of a URL do not begin one. */
+const REMARK = /(?:[#＃]|(?<!:)\/\/).*/;
+
 /** The lines that count, with their places: no blank ones, no remarks, spaces evened out. */
 const numbered = (text) =>
   linesOf(text)
-    .map((line, at) => ({ at, line: line.trim().split(/\s+/).join(" ") }))
-    .filter(({ line }) => line && !line.startsWith("#"));
+    .map((line, at) => ({ at, line: line.replace(REMARK, "").trim().split(/\s+/).join(" ") }))
+    .filter(({ line }) => line);
 /** Punctuation from input methods and word processors that NFKC does not turn into ASCII. */
 const TYPED = { ",": "、", '"': "“”„「」", "'": "‘’", "-": "–—−", "[": "【", "]": "】", ">": "》" };
 const ascii = (sign) => Object.keys(TYPED).find((plain) => TYPED[plain].includes(sign)) ?? sign;

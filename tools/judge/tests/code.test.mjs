@@ -217,6 +217,15 @@ test("case, character width and spaces next to punctuation do not count in a pre
   assert.ok(!passes("notes: 1 2", "notes: 12"));
 });
 
+test("a remark after a prediction does not count", () => {
+  const passes = (says, answer) => predict({ says }, { "answer.txt": answer }).passed;
+  for (const remark of ["  # the third of four", "#3", " // 3rd", "\t＃ 第三", " #", "\n// done"])
+    assert.ok(passes("committed 10\nwon", `committed 10${remark}\r\nwon${remark}`), remark);
+  for (const wrong of ["committed 12 # 10", "committed # 10", "# committed 10", "committed 10 12"])
+    assert.ok(!passes("committed 10", wrong), wrong);
+  assert.ok(!passes("at http://a", "at http://b"));
+});
+
 test("a wrong prediction names every wrong line, numbered as in the file", () => {
   const exercise = { says: "a\nb\nc\nd\ne\nf\n", whose: "the program" };
   const last = (answer) => predict(exercise, { "answer.txt": answer }).lines.at(-1).trim();
