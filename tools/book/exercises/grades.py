@@ -3,8 +3,17 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import NamedTuple
 
 from book.exercises.model import Exercise
+
+
+class Doubt(NamedTuple):
+    """Why a mark needs a review, what to do, and whether the mark must wait for that review."""
+
+    problem: str
+    remedy: str
+    withholds: bool = True
 
 
 @dataclass(frozen=True)
@@ -22,7 +31,11 @@ class Grade:
     course_points: float | None = None
     share: float | None = None
     page: str = ""  # an HTML page that replays the failure of a student's project
-    concern: tuple[str, str] | None = None  # why the mark needs a review, and what to do
+    concern: Doubt | None = None
+
+    @property
+    def is_withheld(self) -> bool:
+        return bool(self.concern and self.concern.withholds)
 
     @property
     def max_points(self) -> float:

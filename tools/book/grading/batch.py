@@ -17,9 +17,10 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import grading, model, solutions, workspace
 from book.exercises.checker import KILLS
-from book.exercises.grades import Grade, plain
+from book.exercises.grades import Doubt, Grade, plain
 from book.grading import (
     copies,
+    doubts,
     lateness,
     manual_marks,
     marks,
@@ -162,6 +163,7 @@ def _review_class(batch: Batch, directory: Path, found: list[Submission], box: S
     if not box.uses_bubblewrap and any(item.milestone for item in course.items):
         problem = "without bubblewrap, a project's nodes can communicate outside the simulation"
         batch.review.add(Concern("", problem, "grade where bubblewrap works", withholds=False))
+    batch.review.late = {name: late for name in names if (late := lateness.of(course, name)).days}
     batch.time_concerns = list(lateness.concerns(course, names, bool(batch.sheet)))
     batch.review.add(*(each for each in batch.time_concerns if not each.submission))
     # Points that are entered by hand still need the right row of the worksheet.
@@ -169,20 +171,27 @@ def _review_class(batch: Batch, directory: Path, found: list[Submission], box: S
         batch.review.add(replace(concern, settled_by_mark=False))
 
 
-def _review_result(batch: Batch, submission: Submission, grades: list[Grade]) -> None:
-    name, course = submission.name, batch.course
-    newer_work = []
-    if batch.sheet:
-        newer_work = list(batch.sheet.outdated(submission, course.zone))
-        newer_work = newer_work or list(batch.sheet.resubmission(name, course, grades))
-    matters = bool(newer_work) or lateness.can_matter(course, name, grades)
+def _review_result(
+    batch: Batch, submission: Submission, grades: list[Grade], changed_since_mark: bool
+) -> None:
+    """`changed_since_mark` says that an earlier run had the same --mark for other uploads."""
+    name, course, sheet = submission.name, batch.course, batch.sheet
+    outdated = list(sheet.outdated(submission, course.zone)) if sheet else []
+    resubmitted = list(sheet.resubmission(name, course, grades)) if sheet and not outdated else []
+    matters = bool(outdated or resubmitted) or lateness.can_matter(course, name, grades)
     for concern in batch.time_concerns:
         if concern.submission == name:
             batch.review.add(replace(concern, withholds=concern.withholds and matters))
+    has_changed = changed_since_mark or bool(sheet and sheet.has_resubmitted(name))
+    points, earned = batch.total(name, grades)[0], course.total(grades)[0]
+    hidden_work = manual_marks.concern(name, points, earned, has_changed)
+    if batch.review.withholding(name):  # then --mark has no effect
+        hidden_work = None
     batch.review.add(
-        *copies.concerns(submission, grades),
-        *marks.failing_with_full_marks(course, name, grades),
-        *newer_work,
+        *review.merged(doubts.concerns(submission, grades)),
+        *review.merged(marks.failing_with_full_marks(course, name, grades)),
+        *outdated,
+        *([hidden_work] if hidden_work else resubmitted),
     )
 
 
@@ -191,7 +200,7 @@ def _fill_worksheet(
 ) -> None:
     for name in names:
         if name not in batch.rows or batch.review.withholding(name):
-            batch.review.add(*sheet.withhold(name))
+            batch.review.details[name] = sheet.describe_kept(name)
         else:
             points, _ = batch.total(name, batch.rows[name])
             batch.review.add(*sheet.fill(name, batch.course, batch.rows[name], overwrite, points))
@@ -318,7 +327,12 @@ def _grade_submission(
     """Grades one submission, or reuses its saved result if no input has changed."""
     released = batch.out / f"{submission.stem}.json"
     withheld = batch.out / review.WITHHELD / released.name
-    current = _digest(submission, batch.course, programs, box)
+    uploads = marked = submission.digest()
+    extra: dict[str, object] = {"sandbox": box.name}
+    if (by_hand := (batch.review.by_hand or {}).get(submission.name)) is not None:
+        marked = manual_marks.marked_uploads(released, by_hand, uploads)
+        extra[manual_marks.RECORD] = by_hand, marked
+    current = digest(uploads, _terms_digest(submission, batch.course, programs, box))
     grades = _saved_grades(released, current, batch.course) or _saved_grades(
         withheld, current, batch.course
     )
@@ -332,7 +346,7 @@ def _grade_submission(
             return  # Ctrl-C has killed the test programs, so the marks are invalid
     else:
         batch.unchanged += 1
-    _review_result(batch, submission, grades)
+    _review_result(batch, submission, grades, marked != uploads)
     file, other = released, withheld
     if batch.review.withholding(submission.name):
         file, other = withheld, released
@@ -347,10 +361,11 @@ def _grade_submission(
             _page(other, grade.exercise).replace(_page(file, grade.exercise))
     grades = [_with_page_named(grade, file) for grade in grades]
     # The key "judged" stores the digest of the inputs, which lets the next run reuse this result.
-    # No digest is stored if a grade is flagged for review, because the cause may have been a busy
-    # machine; the next run then grades the submission again.
-    inputs_digest = "" if any(grade.concern for grade in grades) else current
-    more: dict[str, object] = {"extra_data": {"judged": inputs_digest, "sandbox": box.name}}
+    # No digest is stored if a grade is withheld, because the cause may have been a busy machine;
+    # the next run then grades the submission again.
+    extra["judged"] = "" if any(grade.is_withheld for grade in grades) else current
+    extra["doubts"] = [grade.concern for grade in grades]
+    more: dict[str, object] = {"extra_data": extra}
     if (total := batch.total(submission.name, grades)) != batch.course.total(grades):
         score = total[0] / total[1] * sum(grade.max_points for grade in grades)
         more |= {"score": plain(score), "output": manual_marks.note(*total)}
@@ -371,10 +386,10 @@ def _with_page_named(grade: Grade, feedback: Path) -> Grade:
     return replace(grade, output=f"{grade.output}\n{line}", page="")
 
 
-def _digest(
+def _terms_digest(
     submission: Submission, course: Course, programs: dict[Paper, GradingSetup], box: Sandbox
 ) -> str:
-    """Returns a digest of everything that the submission's marks depend on."""
+    """Returns a digest of everything that the submission's marks depend on, besides its files."""
     rules = [
         (i.exercise.id, i.points, i.hidden_points, i.partial, course.days_late(submission.name, i))
         for i in course.items
@@ -384,7 +399,7 @@ def _digest(
     )
     terms += str(course.release)
     project = [f"{i.seeds} {node_marks.grader_digest()}" for i in course.items if i.milestone]
-    return digest(submission.digest(), terms, *(paper.digest for paper in programs), *project)
+    return digest(terms, *(paper.digest for paper in programs), *project)
 
 
 def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
@@ -394,17 +409,17 @@ def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
         cached = json.loads(file.read_text(encoding="utf-8"))
         if cached["extra_data"]["judged"] != now:
             return None
-        tests = iter(cached["tests"])
+        tests = zip(cached["tests"], cached["extra_data"]["doubts"])
         found = []
         for item in course.items:
             for paper in item.papers:
-                test = next(tests)
+                test, doubt = next(tests)
                 max_points = item.max_points(paper)
                 part = test["score"] / max_points if max_points else 0.0
                 done = test["status"] == "passed", not test["output"].startswith(NOT_STARTED)
                 found.append(
                     Grade(item.exercise, test["name"], *done, test["output"], 0.0, paper.hidden,
-                          max_points, part)
+                          max_points, part, concern=doubt and Doubt(*doubt))
                 )  # fmt: skip
         return found
     except (OSError, ValueError, KeyError, TypeError, StopIteration):
@@ -429,10 +444,11 @@ def table(batch: Batch, names: Iterable[str]) -> str:
             reason = " ".join(batch.failed.get(name, "not judged").split())
             rows.append([name, *[""] * (len(rows[0]) - 2), f"not judged: {reason}"])
             continue
+        late = lateness.of(course, name).days
         if withheld := batch.review.withholding_reason(name):
-            rows.append([name, *[""] * (len(rows[0]) - 3), course.total(grades)[1], withheld])
+            cells = [*[""] * len(columns), late or "", *[""] * len(budget), ""]
+            rows.append([name, *cells, course.total(grades)[1], withheld])
             continue
-        late = max((course.days_late(name, item) for item in course.items), default=0)
         left = [max(0, course.budget(name) - max(0, late - course.free_days)) for _ in budget]
         scores = [g.score for g in grades]
         total = batch.total(name, grades)

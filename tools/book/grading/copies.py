@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 import shutil
 import tempfile
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, field
 from pathlib import Path
@@ -13,18 +13,15 @@ from pathlib import Path
 from book.common import saved
 from book.common.refusal import Refusal
 from book.exercises import migration, model, workspace
-from book.exercises.grades import Grade
 from book.exercises.model import Exercise
-from book.grading import archives, submissions
+from book.grading import archives, downloads, submissions
 from book.grading.handed_in import GIVEN, MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
-from book.grading.review import Concern
 from book.grading.submissions import Submission
-from book.teaching import milestones
 
 GENERATED = ("build", "pages", "node_modules", GIVEN)  # folders that hold no student's work
 OTHER_ARCHIVES = (".rar", ".7z", ".gz", ".bz2", ".xz", ".zst", ".zipx")
-DOCUMENTS = ("", ".txt", ".md", ".rtf", ".doc", ".docx", ".odt", ".pdf")
+REMARK = re.compile(r"(#|//).*")  # in an answer.txt
 MAX_ARCHIVES = 10  # the number of archives that are unpacked for one student
 MAX_DEPTH = 12  # levels of folders that are searched in an upload
 UNPACK = "unpack or remove it, or ask the student for a .zip file"
@@ -34,7 +31,7 @@ UNPACK_ONE = "replace the archive with a folder that has the version that should
 
 @dataclass(frozen=True)
 class Copy:
-    """`practice` contains the exercise's folder; `label` is that folder's path in the uploads."""
+    """`practice` contains the exercise's folder; `label` is the answer's place in the uploads."""
 
     label: str
     practice: Path
@@ -119,55 +116,39 @@ class Work:
         return {exercise.id for exercise in exercises if self._locations(exercise)}
 
     def _locations(self, exercise: Exercise) -> list[Copy]:
-        return [
+        folders = [
             Copy(f"{label}/{exercise.id}".lstrip("/"), folder)
             for label, folder in self.folders
             if (folder / exercise.id).is_dir()
             if not (folder / exercise.id / model.FILE).exists()  # the book's own exercises/
+            if not (exercise.step and _has_only_brief(folder / exercise.id))
         ]
+        downloaded = downloads.arrange(exercise, self.files, self.scratch)
+        return folders + [Copy(label, practice) for label, practice in downloaded]
 
     def copies(self, exercise: Exercise) -> list[Copy]:
         """The different versions of an answer. The starter counts only if no copy is edited."""
         found = self._locations(exercise)
         if len(found) < 2:
             return found
-        starter = workspace.starter(exercise)
         versions: dict[tuple[str | None, ...], Copy] = {}
         for copy in found:
-            texts = tuple(_answer(exercise, file) for file in _answer_files(exercise, copy))
-            if any(_is_written(text, *given) for text, given in zip(texts, starter.items())):
-                versions.setdefault(texts, copy)
+            if is_edited(exercise, texts := _answers(exercise, copy)):
+                versions.setdefault(tuple(texts.values()), copy)
         return list(versions.values()) or found[:1]
 
-    def misplaced_files(self, exercise: Exercise) -> list[tuple[str, str]]:
-        """Files that look like an answer but are not graded, each with the path it should have."""
-        starter, folders = workspace.starter(exercise), self._locations(exercise)
-        graded = {file for copy in folders for file in _answer_files(exercise, copy)}
-        found = [
-            (label, path, wanted)
-            for label, path in self.files
-            for wanted in starter
-            if path not in graded and _resembles(path, Path(wanted))
-        ]
-        if not found:
-            return []
-        known = {*starter.values(), *(_answer(exercise, file) for file in graded)} - {None}
-        others = [f"/{each.id}/" for each in model.load_all() if each.id != exercise.id]
-        return [
-            (label, wanted)
-            for label, path, wanted in found
-            if _answer(exercise, path) not in known
-            if not any(other in f"/{label}" for other in others)
-        ]
+    def answer_files(self, exercise: Exercise) -> list[Path]:
+        """The files of all copies of an answer."""
+        return [file for it in self._locations(exercise) for file in _answer_files(exercise, it)]
 
-    def describe_missing(self, exercise: Exercise, sheet: list[Exercise]) -> str:
-        """Describes what the submission has instead of a missing exercise, or returns ""."""
-        for label, wanted in self.misplaced_files(exercise):
-            return f"{label} is not in an exercise folder — move it to {exercise.id}/{wanted}"
-        if not self.ids(sheet) and (others := self.ids(model.load_all())):
-            names = ", ".join(sorted(others)[:3])
-            return f"the submission contains {names} instead — submit {exercise.id}"
-        return ""
+    def untouched(self, exercise: Exercise) -> list[str]:
+        """The paths of the starter's files that are missing, empty or unchanged in all copies."""
+        answers = [_answers(exercise, copy) for copy in self._locations(exercise)]
+        return [
+            path
+            for path, starter in workspace.starter(exercise).items()
+            if not any(_is_written(texts[path], path, starter) for texts in answers)
+        ]
 
 
 def is_environment(folder: Path) -> bool:
@@ -196,7 +177,7 @@ def opened(submission: Submission) -> Iterator[Work]:
 
 
 def ids(submission: Submission, exercises: list[Exercise]) -> set[str]:
-    """The IDs of those exercises for which the submission has a folder."""
+    """The IDs of those exercises for which the submission has a folder or a download."""
     with opened(submission) as work:
         return work.ids(exercises)
 
@@ -206,47 +187,10 @@ def conflict(exercise: Exercise, found: list[Copy]) -> str:
     return f"there are {len(found)} different answers to {exercise.id}: {labels}"
 
 
-def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:
-    """Reports each sign that the wrong files were graded, so that the teacher can review the
-    uploads."""
-    name = submission.name
-    found = [Concern(name, *grade.concern) for grade in grades if grade.concern]
-    has_project = any(grade.started and grade.exercise.kind == milestones.KIND for grade in grades)
-    grades = [grade for grade in grades if grade.exercise.kind != milestones.KIND]
-    exercises = list({grade.exercise.id: grade.exercise for grade in grades}.values())
-    unsolved = {grade.exercise.id for grade in grades if not grade.passed}
-    with opened(submission) as work:
-        found += [Concern(name, problem, UNPACK_ONE) for problem in work.repeated]
-        if not grades:
-            return found
-        found += [
-            Concern(name, problem, UNPACK, bool(unsolved)) for problem in work.unopened_archives()
-        ]
-        for exercise in exercises:
-            if len(versions := work.copies(exercise)) > 1:
-                found.append(Concern(name, conflict(exercise, versions), KEEP_ONE))
-            if exercise.id not in unsolved:
-                continue
-            for label, wanted in work.misplaced_files(exercise)[:1]:
-                problem = f"{label} may be the answer to {exercise.id}, but was not graded"
-                remedy = f"move it to {exercise.id}/{wanted}, or remove it"
-                found.append(Concern(name, problem, remedy))
-        if not found and not has_project and not work.ids(exercises):
-            problem = work.describe_missing(exercises[0], exercises).partition(" — ")[0]
-            problem = "none of the exercises is in it" + (problem and f": {problem}")
-            found.append(Concern(name, problem, "look at the files, and enter the mark by hand"))
-    return found
-
-
-def _resembles(path: Path, wanted: Path) -> bool:
-    """True for `answer (1).txt`, `my-answer.txt` and `answer.txt.rtf` if answer.txt is wanted."""
-    name = path.name.lower()
-    document = wanted.suffix == ".txt" and path.suffix.lower() in DOCUMENTS
-    return (
-        ".bak" not in name
-        and bool(re.search(rf"(?<![a-z]){re.escape(wanted.stem.lower())}", name))
-        and (wanted.suffix in name or document)
-    )
+def _has_only_brief(folder: Path) -> bool:
+    """Whether the folder is as a handout has it for a step, which students solve elsewhere."""
+    names = [path.name for path in folder.iterdir() if not is_junk_file(path.name)]
+    return names == [workspace.BRIEF]
 
 
 def _answer_files(exercise: Exercise, copy: Copy) -> list[Path]:
@@ -256,18 +200,28 @@ def _answer_files(exercise: Exercise, copy: Copy) -> list[Path]:
     return [saved.in_any_case(folder / path) for path in paths]
 
 
-def _answer(exercise: Exercise, file: Path) -> str | None:
-    text = text_of(file)
-    return text and migration.with_new_includes(exercise.stage, text)
+def _answers(exercise: Exercise, copy: Copy) -> dict[str, str | None]:
+    """Returns the `text_of` each file of `copy`, by its path in the starter."""
+    texts = map(text_of, _answer_files(exercise, copy))
+    return {
+        path: text and migration.with_new_includes(exercise.stage, text)
+        for path, text in zip(workspace.starter(exercise), texts)
+    }
+
+
+def is_edited(exercise: Exercise, files: Mapping[str, str | None]) -> bool:
+    """Whether the student has edited any file of the starter."""
+    starter = workspace.starter(exercise)
+    return any(_is_written(files[path], path, text) for path, text in starter.items())
 
 
 def _is_written(text: str | None, path: str, starter: str) -> bool:
-    """Whether the student has edited `text`. Comments are ignored, because they differ between the
-    starters of different releases."""
-    if text is None:
+    """Whether the student has edited `text`. Comments and white space are ignored, because they
+    differ between the starters of different releases, and between editors."""
+    if text is None or not text.strip():
         return False
     if path.endswith(".txt"):
-        return re.sub(r"(?m)^#.*\n", "", text) != re.sub(r"(?m)^#.*\n", "", starter)
+        return REMARK.sub("", text).split() != REMARK.sub("", starter).split()
     return not migration.same_code(text, starter)
 
 

@@ -137,8 +137,8 @@ def _for_student(grade: Grade, item: Item) -> Grade:
     """Appends any concern to the feedback, because Gradescope has no review list. Hides the result
     if the teacher chose the seeds, because a failure would reveal them."""
     output = grade.output
-    if grade.concern:
-        output += f"\nAsk your teacher to review this mark: {grade.concern[0]}."
+    if grade.concern and grade.concern.withholds:
+        output += f"\nAsk your teacher to review this mark: {grade.concern.problem}."
     return replace(grade, output=output, hidden=grade.hidden or item.seeds != milestones.SEEDS)
 
 

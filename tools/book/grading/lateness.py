@@ -12,7 +12,7 @@ from book.exercises.grades import Grade, plain
 from book.grading import people
 from book.grading.course import Course, Sheet
 from book.grading.people import Person
-from book.grading.review import Concern
+from book.grading.review import Concern, Late
 from book.grading.times import NO_ZONE, REOPENED, Row, Times, in_zone
 
 SET_ZONE = 'set your zone in the course file, such as zone = "Europe/Berlin"'
@@ -107,6 +107,19 @@ def _outdated_concerns(times: Times, name: str, deadlines: Sequence[datetime]) -
             remedy = "download the worksheet again, and update `times` and any `extensions` from it"
             # A teacher's own table may differ from Moodle on purpose.
             yield Concern(name, problem, remedy, withholds=times.from_moodle)
+
+
+def of(course: Course, name: str) -> Late:
+    """Returns the most late days of any exercise. The penalty names the exercises if their
+    deadlines give different penalties."""
+    days = {item.exercise.id: course.days_late(name, item) for item in course.items}
+    budget = course.budget(name)
+    losses = {it: plain(100 - 100 * course.late_factor(n, budget)) for it, n in days.items()}
+    is_uniform = len({*losses.values()}) == 1
+    parts = (
+        f"{loss} %" if is_uniform else f"{loss} % in {it}" for it, loss in losses.items() if loss
+    )
+    return Late(max(days.values(), default=0), ", ".join(dict.fromkeys(parts)))
 
 
 def can_matter(course: Course, name: str, grades: list[Grade]) -> bool:

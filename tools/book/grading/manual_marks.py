@@ -1,14 +1,23 @@
-"""Reads the option `--mark NAME=POINTS`, with which a teacher releases a withheld mark."""
+"""Reads the option `--mark NAME=POINTS`, with which a teacher releases a withheld mark, and reports
+a mark that hides newer work."""
 
 from __future__ import annotations
 
+import json
 from collections.abc import Sequence
+from contextlib import suppress
+from pathlib import Path
 
 from book.common.refusal import Refusal
 from book.exercises.grades import plain
 from book.grading import marks, people, regrading
 from book.grading.course import Course
+from book.grading.review import Concern
 from weave.errors import did_you_mean
+
+# The key in a feedback file's `extra_data` that has the points of --mark, and the digest of the
+# uploads for which they were first given.
+RECORD = "marked"
 
 
 def parse(options: Sequence[str], names: list[str], course: Course) -> dict[str, float]:
@@ -30,6 +39,27 @@ def parse(options: Sequence[str], names: list[str], course: Course) -> dict[str,
             raise Refusal(f"--mark names {matching[0]} twice", "remove one")
         found[matching[0]] = plain(regrading.number(points))
     return found
+
+
+def marked_uploads(feedback: Path, points: float, uploads: str) -> str:
+    """Returns the digest of the uploads for which the teacher has chosen `points`. That is
+    `uploads`, unless the earlier run that wrote `feedback` already had the same points."""
+    with suppress(OSError, ValueError, KeyError, TypeError):
+        earlier_points, earlier = json.loads(feedback.read_text("utf-8"))["extra_data"][RECORD]
+        if earlier_points == points:
+            return str(earlier)
+    return uploads
+
+
+def concern(name: str, points: float, earned: float, has_changed: bool) -> Concern | None:
+    """Reports `points` from --mark if they replace more points, or the points of uploads that have
+    changed since the teacher chose the mark."""
+    if points == earned or (points > earned and not has_changed):
+        return None
+    problem = f"the work in the folder earns {earned} points, but --mark sets {points}"
+    problem = f"has newer work: {problem}" if has_changed else problem
+    remedy = "if that mark was for earlier work, remove or change the --mark"
+    return Concern(name, problem, remedy, withholds=False)
 
 
 def note(points: float, maximum: float) -> str:

@@ -11,9 +11,18 @@ from pathlib import Path
 
 from book.common.saved import printable
 from book.exercises import judge, releases
-from book.exercises.grades import Grade, plain
+from book.exercises.grades import Doubt, Grade, plain
 from book.exercises.model import Exercise
-from book.grading import copies, credit, doubts, node_marks, node_sources, step_attempt, submissions
+from book.grading import (
+    copies,
+    credit,
+    doubts,
+    node_marks,
+    node_sources,
+    step_attempt,
+    submissions,
+    unread,
+)
 from book.grading import prepared as prepared_in
 from book.grading.attempt import Attempt
 from book.grading.course import Course, Item
@@ -117,9 +126,10 @@ def grade(
     """Grades the course's items. An unreadable submission gets no points, and each grade gives the
     reason. Any other Refusal is not the student's fault, and propagates."""
     grades: list[Grade] = []
+    sheet = [item.exercise for item in course.items]
     exercises = [item.exercise for item in course.items if not item.milestone]
     with copies.opened(submission) as work:
-        solved = doubts.called_solved(work)
+        claims = doubts.read_progress(work)
         for item in (only,) if only else course.items:
             progress(item.exercise.id)
             days = course.days_late(submission.name, item)
@@ -131,14 +141,15 @@ def grade(
                 grades += zero_grades(item, REFUSED + work.broken[0])
                 continue
             if found := work.copies(item.exercise):
-                graded = _item(item, found[0].practice, setup, sandbox, days, late_factor)
+                graded = _item(item, found[0].practice, setup, sandbox, days, late_factor, claims)
             else:
-                reason = work.describe_missing(item.exercise, exercises)
-                graded = zero_grades(item, NOT_STARTED + (reason and f": {reason}"), started=False)
+                instead = unread.describe_missing(work, item.exercise, sheet)
+                feedback = f"{NOT_STARTED}: {instead}" if instead else NOT_STARTED
+                graded = zero_grades(item, feedback, started=False)
             if len(found) > 1:
                 note = f"\n{copies.conflict(item.exercise, found)}; only the first was graded"
                 graded[0] = replace(graded[0], output=graded[0].output + note)
-            grades += [doubts.flagged(each, solved) for each in graded]
+            grades += [doubts.flagged(each, claims.solved) for each in graded]
     grades[0] = replace(grades[0], output="\n".join([grades[0].output, *work.repeated]))
     return grades
 
@@ -160,17 +171,20 @@ def _milestone(
     assert item.milestone
     started = time.monotonic()
     mark = node_marks.mark(work, item.milestone, item.seeds, box)
-    unopened = next(((problem, copies.UNPACK) for problem in work.unopened_archives()), None)
+    unopened = next((Doubt(problem, copies.UNPACK) for problem in work.unopened_archives()), None)
     if mark is None:
         (missing,) = zero_grades(item, f"{NOT_STARTED}: {node_marks.MISSING}", started=False)
-        has_only_exercises = work.ids(exercises) and not node_sources.has_other_sources(work)
-        concern = None if has_only_exercises else (node_marks.MISSING, node_marks.BY_HAND)
+        has_more = node_sources.has_other_sources(work) or unread.has_loose_text(work, exercises)
+        has_only_exercises = work.ids(exercises) and not has_more
+        concern = None if has_only_exercises else Doubt(node_marks.MISSING, node_marks.BY_HAND)
         return replace(missing, concern=unopened or concern)
     fraction = mark.points / milestones.POINTS
     feedback = mark.text
     if fraction < 1 and not item.partial:
         fraction, feedback = 0, f"{feedback}\nThis assignment gives no partial credit."
-    concern = (mark.concern, mark.remedy) if mark.concern else None if mark.passed else unopened
+    concern = (
+        Doubt(mark.concern, mark.remedy) if mark.concern else None if mark.passed else unopened
+    )
     seconds = time.monotonic() - started
     result = _grade(
         item,
@@ -190,8 +204,10 @@ def _item(
     sandbox: Sandbox,
     days: int,
     late_factor: float,
+    claims: doubts.Progress,
 ) -> list[Grade]:
-    late, found = _late_note(days, late_factor), []
+    late = _late_note(days, late_factor)
+    found: list[Grade] = []
     for paper in item.papers:
         started = time.monotonic()
         try:
@@ -201,14 +217,18 @@ def _item(
             fraction, explanation = _credit(item, paper, setup[paper], result, files, sandbox)
             feedback += explanation
             passed = result.passed
+            doubt = doubts.about_result(item.exercise, files, result, claims, paper.hidden)
             if not passed and item.release > releases.DEFAULT:
                 points = max(item.max_points(paper), MIN_DEDUCTION)
                 fraction = min(fraction, 1 - MIN_DEDUCTION / points)
         except InvalidSubmission as refusal:
             feedback, fraction, passed = REFUSED + str(refusal), 0.0, False
+            doubt = doubts.refused(item.exercise, refusal.message)
         feedback += "" if paper.hidden else submissions.unread(item.exercise, practice)
         seconds = time.monotonic() - started
-        found.append(_grade(item, paper, feedback + late, passed, fraction * late_factor, seconds))
+        graded = _grade(item, paper, feedback + late, passed, fraction * late_factor, seconds)
+        # The hidden tests fail for the same reason as the visible tests.
+        found.append(replace(graded, concern=None if found and found[0].concern else doubt))
     return found
 
 

@@ -82,6 +82,12 @@ def find(work: Work) -> list[Project]:
     return found
 
 
+def files_in(work: Work) -> set[Path]:
+    """The files in the folders of all projects."""
+    folders = tuple("" if it.label == "." else f"{it.label}/" for it in find(work))
+    return {it for name, it in work.files if name.startswith(folders) and _may_be_project(name)}
+
+
 def is_test(path: str) -> bool:
     return bool(TEST_PATH.search(path))
 

@@ -5,10 +5,10 @@ from __future__ import annotations
 
 import re
 import shlex
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass, field
+from collections.abc import Iterable, Iterator, Mapping
+from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 
 from book.common import spreadsheets, terminal
 from book.common.paths import shown
@@ -22,6 +22,7 @@ from weave.files import write_if_changed
 FILE = "review.csv"
 WITHHELD = "withheld"  # the folder for the feedback on withheld marks
 COLUMNS = ("submission", "mark", "provisional points", "problem", "what to do")
+LATE_COLUMNS = ("days late", "late penalty")
 # What browsers and file managers append to the name of a second download or a copy.
 DUPLICATE = re.compile(r"( ?\(\d+\)|( -)? copy( \d+)?)+$")
 
@@ -43,12 +44,22 @@ class Concern:
         return f"{self.submission}{': ' * bool(self.submission)}{self.problem} — {self.remedy}"
 
 
+class Late(NamedTuple):
+    """A submission's late days, and what they cost, such as "40 %". The penalty may be empty."""
+
+    days: int
+    penalty: str
+
+
 @dataclass
 class Review:
-    """`by_hand` has the totals from --mark, or is None if the command lacks that option."""
+    """`by_hand` has the totals from --mark, or is None if the command lacks that option. `late`
+    has the late submissions. `details` has a remark for the first row of a withheld mark."""
 
     concerns: list[Concern] = field(default_factory=list)
     by_hand: dict[str, float] | None = None
+    late: dict[str, Late] = field(default_factory=dict)
+    details: dict[str, str] = field(default_factory=dict)
 
     def add(self, *concerns: Concern) -> None:
         self.concerns.extend(concerns)
@@ -67,7 +78,8 @@ class Review:
         """Writes the review list even if it is empty, so that no list from an earlier run
         remains."""
         concerns = sorted(dict.fromkeys(self.concerns), key=lambda each: each.submission)
-        rows: list[list[object]] = [list(COLUMNS)]
+        rows: list[list[object]] = [[*COLUMNS, *LATE_COLUMNS]]
+        details = dict(self.details)
         for concern in concerns:
             terminal.warn(str(concern))
             problem = ": ".join(filter(None, (concern.problem, concern.quotation)))
@@ -76,14 +88,17 @@ class Review:
             ):
                 reasons = self.withholding(name) if name else []
                 points = plain(provisional[name]) if reasons and name in provisional else ""
-                remedy = self._remedy(concern, reasons, f"{name}={points}")
-                rows.append([name, WITHHELD * bool(reasons), points, problem, remedy])
+                detail = details.pop(name, "") if concern in reasons else ""
+                text = "; ".join(filter(None, (problem, detail)))
+                remedy = self._remedy(concern, reasons, name, f"{name}={points}")
+                late = self.late.get(name, ("", ""))
+                rows.append([name, WITHHELD * bool(reasons), points, text, remedy, *late])
         write_if_changed(file, spreadsheets.to_csv(rows))
         if concerns:
             count = sum(bool(self.withholding(name)) for name in names)
             terminal.line(f"Marks withheld: {count} of {len(names)}. Review {shown(file)}.")
 
-    def _remedy(self, concern: Concern, reasons: list[Concern], mark: str) -> str:
+    def _remedy(self, concern: Concern, reasons: list[Concern], name: str, mark: str) -> str:
         """Returns a row's advice. `reasons` withhold the row's mark, which is NAME=POINTS."""
         if not reasons:
             return "check the points that --mark sets" if concern.withholds else concern.remedy
@@ -91,8 +106,20 @@ class Review:
         if concern not in reasons:
             text += f"; to release the mark, {reasons[0].remedy}"
         if self.by_hand is not None and all(each.settled_by_mark for each in reasons):
-            text += f" (to enter points by hand, run again with --mark {shlex.quote(mark)})"
+            penalty = self.late[name].penalty if name in self.late else ""
+            which = f"the points that remain after the late penalty of {penalty}"
+            option = f"--mark {shlex.quote(mark)}"
+            text += f" (to enter {which if penalty else 'points'} by hand, run again with {option})"
         return text
+
+
+def merged(concerns: Iterable[Concern]) -> list[Concern]:
+    """Joins the problems that differ in nothing else, so that one cause gets one row even if it
+    affects several exercises or files."""
+    problems: dict[Concern, list[str]] = {}
+    for concern in dict.fromkeys(concerns):
+        problems.setdefault(replace(concern, problem=""), []).append(concern.problem)
+    return [replace(concern, problem="; ".join(texts)) for concern, texts in problems.items()]
 
 
 def submission_concerns(directory: Path, found: list[Submission]) -> Iterator[Concern]:

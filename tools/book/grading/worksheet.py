@@ -145,15 +145,18 @@ class Worksheet:
                 return submitted > graded
         return bool(RESUBMITTED.search(status))
 
-    def withhold(self, name: str) -> list[Concern]:
-        """Enters no mark for a submission, and returns a concern for each mark that a matching row
-        already has. Such a mark stays, because the teacher may have entered it after a review."""
-        kept = []
-        for at in self._matching_rows(name):
-            if mark := self._mark(at):
-                problem = f"the worksheet's mark {mark} for {self._label(at)} is kept"
-                kept.append(Concern(name, problem, "check that mark", withholds=False))
-        return kept
+    def has_resubmitted(self, name: str) -> bool:
+        """Whether the student has uploaded work since Moodle's mark was set."""
+        return any(self._mark(at) and self._is_resubmitted(at) for at in self._matching_rows(name))
+
+    def describe_kept(self, name: str) -> str:
+        """Names each mark that the rows of a withheld submission already have. Such a mark stays,
+        because the teacher may have entered it after a review."""
+        return "; ".join(
+            f"the worksheet's mark {mark} for {self._label(at)} is kept"
+            for at in self._matching_rows(name)
+            if (mark := self._mark(at))
+        )
 
     def fill(
         self,

@@ -12,7 +12,7 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.exercises import editor, grading, loop, model, page, progress, workspace
-from book.grading import copies, submissions
+from book.grading import copies, submissions, unread
 from book.grading.submissions import Submission
 from book.work import archive
 
@@ -122,7 +122,7 @@ def test_an_old_starter_beside_an_old_answer_is_not_a_second_answer(tmp_path):
     with copies.opened(Submission("anna", tmp_path)) as work:
         (copy,) = work.copies(FILL)
         assert submissions.files(FILL, copy.practice) == {NEW: MIGRATED}
-        assert not work.misplaced_files(FILL)
+        assert not unread.suspects(work, [FILL], [FILL])
 
 
 def test_a_teachers_hidden_tests_may_use_the_old_paths(tmp_path):

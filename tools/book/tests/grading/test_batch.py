@@ -189,7 +189,7 @@ def test_the_table_has_a_row_for_each_submission(graded):
     )
     assert "damaged.zip can't be unpacked" in rows["damaged"]["remark"]
     assert "_exit" in rows["ends-early"]["remark"]
-    assert "none of the exercises is in it" in rows["something-else"]["remark"]
+    assert "main.cpp may be the answer" in rows["something-else"]["remark"]
 
 
 def test_only_changed_and_refused_submissions_are_graded_again(graded, capsys, monkeypatch):
@@ -201,7 +201,7 @@ def test_only_changed_and_refused_submissions_are_graded_again(graded, capsys, m
     )
     before = (out / "grades.csv").read_text()
     refused = re.findall(r"(?m)^([\w-]+),.* was refused: ", before)
-    (path / "began" / "notes.txt").write_text("more")
+    (path / "began" / "notes.txt").touch()
     assert batch.run(path, [], None, out, 1)
     assert regraded == sorted(["began", *refused]) and (out / "grades.csv").read_text() == before
     assert f"{len(list(path.iterdir())) - len(regraded)} unchanged" in capsys.readouterr().out

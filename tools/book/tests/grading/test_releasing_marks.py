@@ -84,8 +84,11 @@ CASES = {
     ),
     "is missing": Case(
         {WORK: None, f"{MIA}/{EASY.id}/a.txt": RIGHT},
-        "rename the file",
+        f"move it to {ANSWER}",
         {WORK: RIGHT, f"{MIA}/{EASY.id}/a.txt": None},
+    ),
+    "Mia.pdf may be": Case(
+        {WORK: STARTER, f"{MIA}/Mia.pdf": "%PDF-"}, "remove it", {f"{MIA}/Mia.pdf": None}, "0"
     ),
     "is rich text": Case({WORK: "{\\rtf1"}, "repair", {WORK: RIGHT}),
     "the same student": Case({f"in/mia (1)/{ANSWER}": "x"}, "keep one", {"in/mia (1)": None}),
@@ -272,6 +275,63 @@ def test_a_mark_by_hand_reaches_the_table_the_feedback_and_moodle(folder: Path) 
     assert json.loads(next(folder.glob("out/*.json")).read_text())["score"] == 7.5
     (upload,) = table(folder, "moodle.csv")
     assert upload["Grade"] == "7.5" and "teacher's mark 7.5" in upload["Feedback comments"]
+
+
+@pytest.mark.parametrize(
+    "rules, penalty",
+    [
+        (RULES, "40 %"),
+        (f"{RULES}free_days = 1\n", "20 %"),
+        (f"{RULES}late_budget = 2\n", ""),
+    ],
+)
+def test_a_row_shows_the_late_days_and_their_penalty(
+    folder: Path, rules: str, penalty: str
+) -> None:
+    (row,) = withheld(folder, CASES["may be the answer"].cause | times(f"Mia,{LATE}", rules=rules))
+    assert (row["days late"], row["late penalty"]) == ("2", penalty)
+    assert (f"after the late penalty of {penalty}" in row["what to do"]) == bool(penalty)
+    assert table(folder, "grades.csv")[0]["days late"] == "2"
+
+
+def test_a_penalty_for_only_some_exercises_names_them(folder: Path) -> None:
+    changes = CASES["may be the answer"].cause | times(f"Mia,{LATE}")
+    later = '[[exercise]]\nid = "v3-api/may-it-be-sent-again"\ndue = 2026-11-09T12:00:00\n'
+    (row,) = withheld(folder, changes | {"course.toml": f"{changes['course.toml']}{later}"})
+    assert row["late penalty"] == f"40 % in {EASY.id}"
+
+
+def problems(folder: Path, changes: Files, *by_hand: str) -> list[str]:
+    assert not withheld(folder, changes, *by_hand)
+    return [row["problem"] for row in table(folder, "review.csv")]
+
+
+@pytest.mark.parametrize("newer, earned", [(RIGHT, 10), ("another wrong answer", 0)])
+def test_a_mark_by_hand_is_listed_from_the_run_in_which_it_hides_newer_work(
+    folder: Path, newer: str, earned: int
+) -> None:
+    for _ in range(2):
+        assert not problems(folder, {WORK: "wrong"}, "Mia=5")
+    row = f"has newer work: the work in the folder earns {earned} points, but --mark sets 5"
+    for _ in range(2):
+        assert problems(folder, {WORK: newer}, "Mia=5") == [row]
+    assert table(folder, "grades.csv")[0]["points"] == "5"
+    assert not problems(folder, {}, "Mia=10")
+
+
+def test_without_an_earlier_run_the_points_or_moodle_reveal_hidden_work(folder: Path) -> None:
+    assert problems(folder, {}, "Mia=5") == [
+        "the work in the folder earns 10 points, but --mark sets 5"
+    ]
+    resubmitted = sheet(f"{ROW},5,Submitted - Graded - resubmitted")
+    (problem, *_) = problems(folder, {"out": None, WORK: "wrong"} | resubmitted, "Mia=5")
+    assert problem.startswith("has newer work: the work in the folder earns 0 points")
+
+
+def test_the_mark_that_moodle_keeps_is_in_the_row_of_its_cause(folder: Path) -> None:
+    withheld(folder, CASES["may be the answer"].cause | sheet(f"{ROW},5,Submitted - Graded"))
+    (row,) = table(folder, "review.csv")
+    assert row["problem"].endswith("the worksheet's mark 5 for Participant 1 Mia is kept")
 
 
 def test_a_mark_by_hand_never_goes_into_another_students_row(folder: Path) -> None:

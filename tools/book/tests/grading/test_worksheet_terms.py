@@ -16,10 +16,11 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from book.grading import batch, sandbox
+from book.exercises.checker import Verdict
+from book.grading import batch, doubts, marks, sandbox
 from book.grading.submissions import Submission
 from book.tests.grading.mock_moodle import NOTHING, REOPENED, SUBMITTED, Moodle, Record
-from book.tests.grading.test_doubts import progress, zipped
+from book.tests.grading.test_doubts import OTHER, progress, zipped
 from book.tests.grading.test_review import (
     ANSWER,
     ITEM,
@@ -29,11 +30,16 @@ from book.tests.grading.test_review import (
     quick,  # noqa: F401 (a fixture that applies to every test)
     table,
 )
+from book.tests.grading.test_unread import DOWNLOAD, EARLIER, LITTER, UNREAD
 
 pytestmark = pytest.mark.filterwarnings("ignore:Duplicate name")
 TERMS = int(os.environ.get("TERMS", "24"))
 NAMES = ("Ada", "Ben", "Cem", "Dana", "Eva", "Finn")
 NEARLY = RIGHT.replace("committed 10", "committed 12")  # 16 of the 17 lines that count
+# Each sheet also has a Fill without points, whose only answer compiles in the page alone.
+FILL = f'[[exercise]]\nid = "{OTHER}"\npoints = 0\n'
+CODE = {"code/raft/quorum/majority.cpp": "auto index = std::max(0ULL, Index{});\n"}
+UNCOMPILED = tuple((f"{OTHER}/{path}", text) for path, text in CODE.items())
 
 
 class Work(NamedTuple):
@@ -48,11 +54,16 @@ CERTAIN = [
     Work(100, ((ANSWER, RIGHT), (ANSWER, RIGHT), progress())),
     Work(100 * 16 / 17, ((ANSWER, NEARLY), progress("started"))),
     Work(0, ((ANSWER, STARTER), ("progress.json", "{"))),
+    Work(100, ((DOWNLOAD, RIGHT.replace("committed 10", "committed 10  # the third")),)),
+    Work(0, ((ANSWER, STARTER), *LITTER.items(), *EARLIER.items())),
 ]
+LISTED = Work(100, ((ANSWER, RIGHT), *UNCOMPILED, progress("started", OTHER, compiled=["0"])))
 DOUBTFUL = [
     Work(None, ((ANSWER, NEARLY), progress())),
     Work(None, ((ANSWER, "{\\rtf1 " + RIGHT),)),
     Work(None, ((ANSWER, RIGHT), (ANSWER, STARTER))),
+    Work(None, (*UNCOMPILED, progress("started", OTHER, compiled=[doubts.checksum(CODE)]))),
+    *(Work(None, ((ANSWER, STARTER), file)) for file in UNREAD.items()),
 ]
 # Days on which the clocks changed.
 CHANGES = [
@@ -62,6 +73,7 @@ CHANGES = [
     ("Australia/Sydney", datetime(2025, 10, 5)),
 ]
 TEACHERS_MARK = 77
+BY_HAND = 4.5  # points of 10, for --mark
 DAY = timedelta(days=1)
 
 
@@ -76,6 +88,7 @@ class Student:
     attempts: int = 1
     downloaded: Work | None = None  # the work in the teacher's folder
     saved_days: int = 0  # the late days when the teacher last saved `times`
+    marked: Work | None = None  # the work for which the teacher has chosen a --mark
 
     @property
     def folder(self) -> str:
@@ -135,7 +148,7 @@ class Term:
         if self.budget:
             earlier = [str(each.folder / "course.toml") for each in sheet.earlier]
             rules.append(f"late_budget = {self.budget}\nearlier = {earlier}")
-        put(folder / "course.toml", "\n".join([*rules, ITEM]))
+        put(folder / "course.toml", "\n".join([*rules, ITEM, FILL]))
 
     def play(self) -> None:
         for sheet in self.sheets:
@@ -185,7 +198,8 @@ class Term:
             record.status, student.work, student.uploaded_at = NOTHING, None, None
 
     def _upload(self, sheet: Sheet, student: Student) -> None:
-        works = CERTAIN if self.is_orderly or self.rng.random() < 0.8 else DOUBTFUL
+        works = self.rng.choices([CERTAIN, [LISTED], DOUBTFUL[:4], DOUBTFUL], [14, 1, 2, 3])[0]
+        works = CERTAIN if self.is_orderly else works
         student.work, student.uploaded_at = self.rng.choice(works), sheet.now
         student.record.submit(sheet.now)
 
@@ -223,7 +237,14 @@ class Term:
     def _grade(self, sheet: Sheet) -> None:
         folder = sheet.folder
         rules, worksheet = folder / "course.toml", folder / "fresh.csv"
-        assert batch.run(folder / "in", [], rules, folder / "out", 1, moodle=worksheet)
+        for student in sheet.students:
+            if not student.downloaded:
+                student.marked = None
+            elif student.downloaded in DOUBTFUL and not student.marked and self.rng.random() < 0.3:
+                student.marked = student.downloaded
+        hand = [f"{student.folder}={BY_HAND}" for student in sheet.students if student.marked]
+        out = folder / "out"
+        assert batch.run(folder / "in", [], rules, out, 1, moodle=worksheet, by_hand=hand)
         review = table(folder, "review.csv")
         assert not (self.is_orderly and review)
         before = [(s.record.mark, s.record.resubmitted) for s in sheet.students]
@@ -236,14 +257,31 @@ class Term:
             ]
             new = student.record.mark
             assert old != TEACHERS_MARK or new == old, f"the teacher's mark is lost: {student}"
-            if student.downloaded in DOUBTFUL:
-                is_withheld = any(r["mark"] for r in review if r["submission"] == student.folder)
+            rows = [row for row in review if row["submission"] == student.folder]
+            self._assert_rows(sheet, student, rows)
+            if student.downloaded in DOUBTFUL and not student.marked:
+                is_withheld = any(row["mark"] for row in rows)
                 assert is_withheld and new == old, f"a doubtful mark is uploaded: {student}"
             if old is not None and new is not None and new < old:
                 fall = f"{old:.2f} falls to {new:g}"
                 assert any(fall in each for each in problems), f"an unlisted fall: {student}"
-            if not any("falls to" not in each for each in problems):
+            if all("falls to" in each or each.endswith("does not compile") for each in problems):
                 self._assert_right(sheet, student, old, was_resubmitted)
+
+    def _assert_rows(self, sheet: Sheet, student: Student, rows: list[dict[str, str]]) -> None:
+        """Checks what a student's rows in review.csv must say."""
+        problems = [row["problem"] for row in rows]
+        assert sum("not graded" in each for each in problems) <= 1, f"a cause twice: {student}"
+        if student.downloaded == LISTED:
+            assert f"the answer to {OTHER} does not compile" in problems, student
+        if student.marked and student.marked != student.downloaded:
+            assert any("has newer work" in each for each in problems), f"hidden: {student}"
+        is_time_certain = not self.times and f"{sheet.due:%z}" == f"{self.sheets[0].due:%z}"
+        if is_time_certain and student.record.status == SUBMITTED:
+            days = sheet.days_late(student)
+            loss = min(100, self.loss * max(0, days - self.free_days))
+            late = (str(days or ""), f"{loss} %" * bool(loss))
+            assert all((row["days late"], row["late penalty"]) == late for row in rows), student
 
     def _assert_right(
         self, sheet: Sheet, student: Student, old: float | None, was_resubmitted: bool
@@ -266,6 +304,21 @@ class Term:
 def one_sandbox(monkeypatch: pytest.MonkeyPatch) -> None:
     """Saves the two processes that each grading would start to try the sandbox."""
     monkeypatch.setattr(sandbox, "find", cache(sandbox.find))
+
+
+@pytest.fixture(autouse=True)
+def no_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Gives the Fill's result without a build. test_uncompiled.py uses the real compiler."""
+    validated, check_answer = batch._validated, marks.check_answer
+    unbuilt, broken = marks.GradingSetup(None, frozenset()), Verdict(False, ["✗"], broken=True)
+    monkeypatch.setattr(
+        batch, "_validated", lambda p, box: unbuilt if p.exercise.id == OTHER else validated(p, box)
+    )
+    monkeypatch.setattr(
+        marks,
+        "check_answer",
+        lambda p, *a: broken if p.exercise.id == OTHER else check_answer(p, *a),
+    )
 
 
 @pytest.fixture(autouse=True)
