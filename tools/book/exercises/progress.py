@@ -1,6 +1,7 @@
 """Stores the reader's progress as {"exercises": {id: {"state", "hints", "tries", "touched"}}}.
 
-"touched" is the Unix time of the entry's last change.
+"touched" is the Unix time of the entry's last change. An imported entry may also have the page's
+lists of checksums, which only `join` changes.
 Several commands may run at once, so the file is changed under a lock and replaced atomically.
 """
 
@@ -23,6 +24,8 @@ from weave.locks import exclusive
 PROGRESS = PRACTICE / "progress.json"
 # The stored states, least advanced first. "shown" means that the reader has seen the solution.
 ORDER = ("started", "shown", "passed")
+# See tools/site/play/js/exercises/checksums.js.
+CHECKSUM_LISTS, MAX_CHECKSUMS = ("compiled", "passed"), 100
 ProgressData = dict[str, Any]
 
 
@@ -143,7 +146,7 @@ def record_hints(exercise: Exercise, count: int) -> None:
 
 
 def join(exercise: Exercise, imported: ProgressData) -> None:
-    """Merges imported progress. The more advanced state wins, as in `joined` in work.js."""
+    """Merges imported progress. The more advanced state wins, as in `joined` in entries.js."""
 
     def merge(entry: ProgressData) -> None:
         known = [each for each in (entry["state"], imported.get("state")) if each in ORDER]
@@ -151,6 +154,12 @@ def join(exercise: Exercise, imported: ProgressData) -> None:
         for name in ("hints", "tries"):
             count = imported.get(name)
             entry[name] = max(entry[name], count if isinstance(count, int) else 0)
+        for name in CHECKSUM_LISTS:
+            both = (entry.get(name), imported.get(name))
+            lists = [each for each in both if isinstance(each, list)]
+            checksums = [each for found in lists for each in found if isinstance(each, str)]
+            if latest_first := list(dict.fromkeys(reversed(checksums))):
+                entry[name] = latest_first[:MAX_CHECKSUMS][::-1]
 
     _change(exercise, merge)
 

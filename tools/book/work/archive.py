@@ -14,9 +14,10 @@ from book.common.refusal import Refusal
 from book.exercises import editor, loop, model, progress, step_files, workspace
 from book.exercises.model import Exercise
 from book.exercises.progress import ProgressData
-from book.grading import submissions
+from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
+from book.work import browser_files
 
 NAME = "raft-work.zip"
 MARKS = progress.PROGRESS.name
@@ -24,25 +25,28 @@ MARKS = progress.PROGRESS.name
 
 def write(out: Path | None) -> None:
     """Exports all of the reader's answers and their progress."""
-    started = [exercise for exercise in model.load_all() if exercise.workspace.exists()]
-    texts = {exercise.id: _written(exercise) for exercise in started}
-    count = sum(bool(files) for files in texts.values())
-    if not count:
+    exercises, of_browser = model.load_all(), browser_files.read(PRACTICE)
+    texts = {each.id: _written(each) for each in exercises if each.workspace.exists()}
+    contents = _contents(sum(bool(files) for files in texts.values()), len(of_browser))
+    if not contents:
         raise Refusal("there is no work to export", "start an exercise with ./book start")
     target = out or PRACTICE / NAME
     target = target / NAME if target.is_dir() else target
     entries = progress.load()["exercises"]
-    marks = {name: entries[name] for name in texts if name in entries}
+    restorable = [each.id for each in exercises if browser_files.can_restore(of_browser, each)]
+    marks = {name: entries[name] for name in [*texts, *restorable] if name in entries}
     temporary = target.with_name(target.name + ".draft")
     with zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, files in texts.items():
             for path, text in files.items():
                 archive.writestr(f"practice/{name}/{path}", text)
+        for path, data in of_browser.items():
+            archive.writestr(f"practice/{path}", data)
         archive.writestr(f"practice/{MARKS}", json.dumps({"exercises": marks}, indent=1) + "\n")
     if spare := workspace.keep(target):
         terminal.line(f"The previous file is kept as {shown(spare)}.")
     temporary.replace(target)
-    terminal.line(f"{_count_text(count)} in {shown(target)}.")
+    terminal.line(f"{contents} in {shown(target)}.")
     terminal.line(
         f'To load it, use "Open a zip" below the exercises on any page, or run {command()} import.'
     )
@@ -64,25 +68,37 @@ def read(file: Path) -> None:
         raise Refusal(
             f"{shown(file)} does not exist", "give a zip file saved from a page or by ./book export"
         )
-    exercises = model.load_all()
+    if file.is_file() and file.suffix.lower() != ".zip":
+        raise Refusal(
+            f"{shown(file)} is not a zip file",
+            "give a zip file saved from a page or by ./book export",
+        )
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-        if file.is_file() and file.suffix.lower() != ".zip":
-            raise Refusal(
-                f"{shown(file)} is not a zip file",
-                "give a zip file saved from a page or by ./book export",
-            )
-        with Submission(file.stem, file).opened(Path(scratch), exercises) as practice:
+        root = file
+        if file.is_file():
+            root = Path(scratch, "unpacked")
+            archives.unpack_unambiguous(file, root)
+        exercises = model.load_all()
+        with Submission(file.stem, root).opened(Path(scratch), exercises) as found:
+            practice = found or browser_files.find(root)
             if practice is None:
                 raise Refusal(f"{shown(file)} contains no exercise of this book")
-            marks = _marks(practice, file)
-            present = [each for each in exercises if (practice / each.id).is_dir()]
-            imported = [
-                _import_exercise(each, practice, marks.get(each.id, {})) for each in present
-            ]
-    if any(imported):
-        terminal.line(f"Imported {_count_text(sum(imported))} from {shown(file)}.")
+            marks, of_browser = _marks(practice, file), browser_files.read(practice)
+            imported = 0
+            for each in exercises:
+                if (practice / each.id).is_dir():
+                    imported += _import_exercise(each, practice, marks.get(each.id, {}))
+                elif browser_files.can_restore(of_browser, each):
+                    progress.join(each, marks.get(each.id, {}))
+    if contents := _contents(imported, browser_files.store(of_browser, PRACTICE)):
+        terminal.line(f"Imported {contents} from {shown(file)}.")
     else:
         terminal.line(f"{shown(file)} contains nothing new.")
+    if of_browser:
+        terminal.line(
+            "Repairs, edits of listings, texts to restore and wins in Break it open only in a "
+            f"browser; {command()} export includes them."
+        )
     terminal.line(f"{command()} list shows your progress.")
 
 
@@ -140,5 +156,11 @@ def _save_as_backup(path: Path, text: str) -> None:
         )
 
 
-def _count_text(count: int) -> str:
-    return f"{count} exercise{'' if count == 1 else 's'}"
+def _contents(exercises: int, of_browser: int) -> str:
+    """Counts the parts of a zip in words, or returns "" if there are none."""
+    counts = {"exercise{}": exercises, "item{} of browser-only work": of_browser}
+    return " and ".join(
+        f"{count} {noun.format('' if count == 1 else 's')}"
+        for noun, count in counts.items()
+        if count
+    )

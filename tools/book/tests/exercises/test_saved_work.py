@@ -1,13 +1,16 @@
 """Answers, progress and an own tree open unchanged. saved_work.c5a26887 has files as that
-release's `./book start`, `check`, `solution` and `own start --essentials` wrote them."""
+release's `./book start`, `check`, `solution` and `own start --essentials` wrote them.
+page-fc0b77000.zip comes from that release's button *Save all as a zip*."""
 
 import json
+import zipfile
 from pathlib import Path
 
 import pytest
 
 from book.exercises import editor, judge, loop, model, progress, workspace
 from book.own import commands, folder
+from book.work import archive
 
 SAVED = json.loads(Path(__file__).with_name("saved_work.c5a26887").read_text(encoding="utf-8"))
 RING = "code/csp/ring.hpp"
@@ -28,6 +31,23 @@ def test_answers_and_progress_open_unchanged_and_a_right_answer_passes(practice)
     assert [progress.state(each) for each in exercises] == ["passed", "shown"]
     assert {path: (practice / path).read_text() for path in SAVED["practice"]} == SAVED["practice"]
     assert judge.judge(exercises[0], workspace.readers_files(exercises[0])).passed
+
+
+def test_a_zip_from_an_earlier_page_is_imported_and_exported_unchanged(tmp_path, monkeypatch):
+    for module in (model, progress, archive):
+        monkeypatch.setattr(module, "PRACTICE", tmp_path)
+    monkeypatch.setattr(progress, "PROGRESS", tmp_path / "progress.json")
+    monkeypatch.setattr(editor, "write_compile_commands", lambda _: None)
+    saved = Path(__file__).with_name("page-fc0b77000.zip")
+    archive.read(saved)
+    archive.write(tmp_path / "again.zip")
+    with zipfile.ZipFile(saved) as old, zipfile.ZipFile(tmp_path / "again.zip") as new:
+        assert sorted(new.namelist()) == sorted(old.namelist())
+        for name in set(old.namelist()) - {"practice/progress.json"}:
+            assert new.read(name) == old.read(name)
+        before, after = (json.loads(each.read("practice/progress.json")) for each in (old, new))
+    for name, entry in after["exercises"].items():
+        assert before["exercises"][name].items() <= entry.items()
 
 
 def test_a_pass_stays_although_the_exercise_now_rejects_the_answer(practice):

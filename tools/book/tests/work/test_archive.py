@@ -107,6 +107,53 @@ def test_a_solved_local_answer_is_not_replaced(hunt, tmp_path):
     assert progress.state(hunt) == "passed"
 
 
+REPAIR = "practice/.browser/edits/log-0a1b2c3d.json"
+EARLIER = f"practice/.browser/restore/{ID}/001-0a1b2c3d.json"
+
+
+def contents(file):
+    with zipfile.ZipFile(file) as zipped:
+        return {name: zipped.read(name).decode() for name in zipped.namelist()}
+
+
+def zipped_as(file, files):
+    with zipfile.ZipFile(file, "w") as zipped:
+        for path, text in files.items():
+            zipped.writestr(path, text)
+    return file
+
+
+@pytest.mark.parametrize("has_answer", [True, False])
+def test_an_export_has_everything_that_was_imported(hunt, tmp_path, has_answer):
+    lists = {"compiled": ["0a1b2c3d", "ffe01234"], "passed": ["0a1b2c3d"]}
+    files = contents(page(tmp_path / "page.zip")) if has_answer else {}
+    files |= {REPAIR: '"修复"', EARLIER: "{}", "practice/.browser/break-it/1.json": "{}"}
+    marks = {"practice/progress.json": json.dumps({"exercises": {ID: lists}})}
+    for _ in range(2):
+        archive.read(zipped_as(tmp_path / "page.zip", files | marks))
+    archive.write(tmp_path / "out.zip")
+    exported = contents(tmp_path / "out.zip")
+    entry = json.loads(exported["practice/progress.json"])["exercises"][ID]
+    assert {name: entry[name] for name in lists} == lists
+    assert exported | marks == files | marks
+
+
+def test_a_second_import_keeps_the_repair_that_it_replaces(hunt, tmp_path):
+    for text in ("first", "second"):
+        archive.read(zipped_as(tmp_path / "page.zip", {REPAIR: text}))
+    assert (tmp_path / f"{REPAIR}.bak").read_text() == "first"
+    archive.write(tmp_path / "out.zip")
+    exported = contents(tmp_path / "out.zip")
+    assert (exported[REPAIR], len(exported)) == ("second", 2)
+
+
+def test_an_oversized_repair_stops_the_whole_import(hunt, tmp_path):
+    files = contents(page(tmp_path / "page.zip")) | {REPAIR: "x" * 1_000_001}
+    with pytest.raises(Refusal, match="at most 1000 kB"):
+        archive.read(zipped_as(tmp_path / "page.zip", files))
+    assert not (tmp_path / "practice").exists()
+
+
 def test_an_invalid_archive_changes_nothing(hunt, tmp_path, capsys):
     (tmp_path / "no.zip").write_text("no")
     page(tmp_path / "marks.zip")

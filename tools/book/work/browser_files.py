@@ -1,0 +1,60 @@
+"""Keeps the work that only the pages can show, from `./book import` until `./book export`.
+
+Each repair, edit of a listing, text behind *Restore my text* and win in *Break it* is one file.
+Only tools/site/play/js/exercises/work.js interprets their contents.
+"""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from book.common import terminal
+from book.common.paths import typed
+from book.exercises import workspace
+from book.exercises.model import Exercise
+from book.grading import submissions
+from book.grading.handed_in import MAX_FILE_BYTES, is_junk_file
+from book.grading.invalid_submission import InvalidSubmission
+
+FOLDER = ".browser"
+
+
+def find(root: Path) -> Path | None:
+    """Returns the folder of an unpacked zip that contains FOLDER, if there is one."""
+    folders = (folder for level in submissions.levels(root) for folder in level)
+    return next((folder for folder in folders if (folder / FOLDER).is_dir()), None)
+
+
+def read(practice: Path) -> dict[str, bytes]:
+    """Returns the files' contents by their paths below `practice`."""
+    found = {}
+    for file in sorted((practice / FOLDER).rglob("*.json")):
+        path = file.relative_to(practice).as_posix()
+        if is_junk_file(file.name):
+            continue
+        if file.is_symlink() or not file.is_file() or file.stat().st_size > MAX_FILE_BYTES:
+            raise InvalidSubmission(
+                f"{path} is not a regular file of at most {MAX_FILE_BYTES // 1000} kB", "remove it"
+            )
+        found[path] = file.read_bytes()
+    return found
+
+
+def can_restore(files: dict[str, bytes], exercise: Exercise) -> bool:
+    """Whether `files` have a text for the exercise's button *Restore my text*."""
+    return any(path.startswith(f"{FOLDER}/restore/{exercise.id}/") for path in files)
+
+
+def store(files: dict[str, bytes], practice: Path) -> int:
+    """Writes the files that are new or differ, and returns their number. Keeps a replaced file."""
+    count = 0
+    for path, data in files.items():
+        target = practice / path
+        if target.is_file() and target.read_bytes() == data:
+            continue
+        if spare := workspace.keep(target):
+            terminal.line(f"The previously imported version is kept as {typed(spare)}.")
+        target.parent.mkdir(parents=True, exist_ok=True)
+        target.write_bytes(data)
+        count += 1
+    return count
