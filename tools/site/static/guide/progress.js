@@ -32,6 +32,24 @@
     }
   }
 
+  /**
+   * Furo's scripts do not catch the error of a blocked localStorage. This substitute holds their
+   * one item until the page is closed, and rejects all others as a full storage does.
+   */
+  function substituteStorage() {
+    let theme = null;
+    const value = {
+      getItem: (key) => (key === "theme" ? theme : null),
+      setItem(key, chosen) {
+        if (key !== "theme") throw new DOMException("storage is blocked", "SecurityError");
+        theme = chosen;
+      },
+      removeItem() {},
+    };
+    Object.defineProperty(globalThis, "localStorage", { value });
+  }
+  if (!attempt(() => localStorage)) attempt(substituteStorage);
+
   const stored = (key) => object(attempt(() => JSON.parse(localStorage.getItem(key))));
 
   /** Returns the progress. Whatever is missing or malformed has an empty value. */

@@ -65,7 +65,11 @@ window.slideReady = async (slide = window.Reveal.getCurrentSlide()) => {
   refit();
 };
 
-document.body.dataset.theme = paper ? "light" : (localStorage.getItem("theme") ?? "auto");
+try {
+  document.body.dataset.theme = paper ? "light" : (localStorage.getItem("theme") ?? "auto");
+} catch {
+  document.body.dataset.theme = "auto"; // the browser blocks storage
+}
 window.Reveal.initialize({
   width: 1280,
   height: 720,
