@@ -57,6 +57,28 @@ function unwritten({ steps }, step, file) {
   );
 }
 
+/**
+ * Returns the numbers of the steps for which the last step's `text` has the book's code. `marks`
+ * has the {state} of each step that the reader has begun. A step that the reader has solved is not
+ * among them, even if its code equals the book's.
+ */
+export function suppliedSteps({ steps }, marks, text) {
+  const own = functionsOf(text);
+  const books = steps.map(({ functions }) =>
+    functionsOf(`struct Raft {${Object.values(functions).join("\n")}};`),
+  );
+  // A later step may have extended the function.
+  const isSupplied = ({ number, functions }) =>
+    Object.keys(functions).some(
+      (name) =>
+        own.has(name) &&
+        books.slice(number - 1).some((book) => book.get(name)?.code === own.get(name).code),
+    );
+  return steps
+    .filter((step) => marks[step.id]?.state !== "passed" && isSupplied(step))
+    .map(({ number }) => number);
+}
+
 /** Returns a base for each file without one, so that changes from now on are noticed. */
 export function missingBases(tutorial, saved) {
   const bases = {};

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import test from "node:test";
-import { carried, missingBases, storedBase, updated } from "../carry.js";
+import { carried, missingBases, storedBase, suppliedSteps, updated } from "../carry.js";
 import { CONFLICT, merged } from "../merge.js";
 import { isBalanced } from "../steps.js";
 
@@ -112,4 +112,17 @@ test("a merge loses no new line of either side, and keeps the reader's lines as 
       assert.deepEqual(only("own", text.split("\n")), only("own", own));
       for (const line of only("other", other)) assert.ok(text.includes(line), `${own} / ${other}`);
     }
+});
+
+test("the book has supplied the skipped steps, but none that the reader wrote", () => {
+  const supplied = (saved) => {
+    const text = carried(TUTORIAL, 3, saved).text.replace("// TODO\n", "my_c();\n");
+    return suppliedSteps(TUTORIAL, { ...saved, c: { state: "shown" } }, text);
+  };
+  assert.deepEqual(supplied({}), [1, 2]);
+  assert.deepEqual(supplied(written(1)), [2]);
+  assert.deepEqual(supplied(written(2)), []);
+  const unchecked = written(2, "started");
+  edit(unchecked.b, "my_a();", "my_a(); my_more();");
+  assert.deepEqual(supplied(unchecked), []);
 });

@@ -162,7 +162,13 @@ export async function checkBroken({ check, open, axe, sideways, root }) {
     const early = await page.locator(".broken-strip.is-broken").count();
     await press("Play the solution");
     await page.locator(".broken-found", { hasText: "Bug 3: a voter" }).waitFor();
+    const status = await page.locator(".broken-strip").innerText();
+    const wins = await page.locator(".broken .is-won").count();
     await close();
-    return all(complaints, (hints !== 2 || early) && `${hints} hints, ${early} violations`);
+    return all(
+      complaints,
+      (hints !== 2 || early) && `${hints} hints, ${early} violations`,
+      (wins || !status.startsWith("The book's solution")) && `${wins} wins, and it says ${status}`,
+    );
   });
 }

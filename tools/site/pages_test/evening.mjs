@@ -174,6 +174,39 @@ await check("the reader's file moves to another browser in a zip", async () => {
   return all(...other.complaints);
 });
 
+await check(
+  "the reader's own code is not called the book's after a look at the solution",
+  async () => {
+    await open("store");
+    const solution = await saved("store");
+    await it.write(solution.replace(/void onRequest\(.*\{/, "$& static_assert(true);"));
+    const outcome = await checkResult();
+    const title = await it.part(".bench-title").innerText();
+    await open("store");
+    return all(
+      lacks(outcome, "Your code passes."),
+      lacks(title, "Your code runs"),
+      lacks(await it.mark(), "solution shown"),
+      lacks(await it.part(".bench-links").innerText(), "Go to step 2"),
+    );
+  },
+);
+
+await check("the ending names the steps that the book supplied", async () => {
+  const other = await arrives(browser, addressOf("exactly-once"));
+  const last = hands(other.page, "exercise-exactly-once", TIMEOUT_MS);
+  const { step } = JSON.parse(await last.part("raft-exercise > script").textContent());
+  const heads = new RegExp(`^  \\S.* (${Object.keys(step.functions).join("|")})\\(.*\\{$`, "gm");
+  await last.write(step.solution.replace(heads, "$& static_assert(true);"));
+  await last.check();
+  const ending = await last.part(".bench-side").innerText();
+  await other.close();
+  return all(
+    lacks(ending, "Your code completes this Raft"),
+    lacks(ending, "The book supplied code for steps 1, 2, 3, 4, 5."),
+  );
+});
+
 await check("the last step ends with the cluster, the file and one way onward", async () => {
   await open("exactly-once");
   await takeSolution();

@@ -88,7 +88,7 @@ export async function checkExercises({ check, open, axe, sideways, root }) {
       return wrong(
         unless(before === 0, "there is a worker from the beginning"),
         unless(
-          /^The node can't run here \(.+\)\. In the terminal: \.\/book check talking-to-a-cluster\/the-shorter-log-leads$/.test(
+          /^The node can't run here \(.+\)\. Press Check to try again\. In the terminal: \.\/book check talking-to-a-cluster\/the-shorter-log-leads$/.test(
             without,
           ),
           `without the node it says ${without}`,

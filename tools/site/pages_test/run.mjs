@@ -8,6 +8,7 @@
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { axe, oneOfEachWord, unfold } from "./axe.mjs";
+import { checkBackup, checkBackupOfCode } from "./backup.mjs";
 import { checkChinese } from "./chinese.mjs";
 import { checkCompiler } from "./compiler.mjs";
 import { checkListings } from "./listings.mjs";
@@ -251,12 +252,14 @@ async function checkPlaying() {
 async function checkPractice() {
   if (!among("exercises")) return;
   await checkExercises({ check, open, axe, sideways, root });
+  await checkBackup({ check, axe, sideways, browser, root });
   await checkOffline({ check, browser, root });
 }
 
 async function checkCompiling() {
   if (among("compiler")) await checkCompiler({ check, axe, sideways, browser, root });
   if (among("listings")) await checkListings({ check, axe, browser, root });
+  await checkBackupOfCode({ check, browser, root });
   await checkWriteItEditors({ check, browser, root });
 }
 

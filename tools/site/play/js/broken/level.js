@@ -2,7 +2,6 @@
 // Tested by tools/site/pages_test/broken.mjs.
 
 import { _ } from "../../../../drawing/language.js";
-import { withStorage } from "../animation/views.js";
 import { labelOf } from "../plain.js";
 
 /** The buttons that a card can have (../actions.js), in their order. */
@@ -14,12 +13,6 @@ export const ALL_BUTTONS = [
   "tick-heartbeat",
   "crash",
 ];
-
-/** The browser stores each level that the reader has won under a key of its own. */
-const wonKey = (number) => `raft-step-by-step.break-it.${number}`;
-export const isWon = (number) =>
-  withStorage((storage) => storage.getItem(wonKey(number))) === "won";
-export const keepWon = (number) => withStorage((storage) => storage.setItem(wonKey(number), "won"));
 
 const uses = (bug, name) => bug.run.some((line) => line.split(" ")[0] === name);
 

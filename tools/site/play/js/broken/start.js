@@ -8,7 +8,8 @@ import { stateOf } from "../products.js";
 import { bugs, nodeOf, numberIn } from "./bugs.js";
 import { GUARANTEES, findViolation } from "./judge.js";
 import { found, hints } from "./found.js";
-import { ALL_BUTTONS, buttonsOf, choicesFor, followUp, isManual, isWon, keepWon } from "./level.js";
+import { ALL_BUTTONS, buttonsOf, choicesFor, followUp, isManual } from "./level.js";
+import { allWins, keepWon } from "./wins.js";
 
 const name = (number) => (number ? `bug-${number}` : "");
 const group = (label, ...children) =>
@@ -25,6 +26,7 @@ export function mount(playground) {
 
 class Panel {
   #lastCheck = {}; // the run that was checked last, its length, and the result
+  #isSolution = false; // whether the run comes from "Play the solution"
 
   constructor(playground) {
     this.playground = playground;
@@ -90,7 +92,7 @@ class Panel {
       }),
     );
     for (let number = 1; number <= list.length; number += 1)
-      if (isWon(number)) this.#markWon(number);
+      if (allWins().includes(number)) this.#markWon(number);
     this.levels.push(button(_("No bug"), () => this.#begin(0), { class: "broken-extra" }));
     this.choice.replaceChildren(make("b", {}, _("Bug")), ...this.levels);
     this.tools.hidden = false;
@@ -108,6 +110,7 @@ class Panel {
 
   async #begin(number, lines = []) {
     await this.playground.restart(name(number));
+    this.#isSolution = lines === this.#bug?.run;
     if (lines.length) this.playground.act(lines);
   }
 
@@ -167,8 +170,9 @@ class Panel {
 
   #showStatus(number, broken) {
     const who = number ? _("Bug {number}", { number }) : _("No bug");
+    const credit = this.#isSolution ? _("The book's solution breaks it.") : _("You broke it!");
     const words = broken
-      ? joinSentences(_("You broke it!"), broken.words)
+      ? joinSentences(credit, broken.words)
       : _("{who}: all guarantees hold so far.", { who });
     this.says.hidden = false;
     this.says.classList.toggle("is-broken", Boolean(broken));
@@ -192,7 +196,7 @@ class Panel {
     const bug = broken && this.list[number - 1];
     if (bug === this.explained) return;
     this.explained = bug;
-    if (bug) {
+    if (bug && !this.#isSolution) {
       keepWon(number);
       this.#markWon(number);
     }

@@ -99,14 +99,15 @@ export class CompilerReferee {
     );
   }
 
-  /** {passed, lines, diagnostics, said} on files, by name. */
-  async verdict(files, onProgress = () => {}) {
+  /** {passed, lines, diagnostics, said} on files, by name. Calls `onCompiled` if they compile. */
+  async verdict(files, onProgress = () => {}, onCompiled = () => {}) {
     const tell = (step, done, total) => onProgress({ step, done, total });
     const { pack, ...built } = await this.compiler.ask(
       { what: "build", pack: this.exercise.pack, files },
       onProgress,
       this,
     );
+    if (built.programs) onCompiled();
     const program = (bytes) => this.programOf(bytes, files);
     return judged(pack, built, files, { tell, program, starter: this.exercise.files }).finally(() =>
       this.programs.clear(),

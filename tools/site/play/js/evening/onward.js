@@ -1,6 +1,6 @@
 // The links between the steps of the tutorial, and its ending.
 
-import { _ } from "../../../../drawing/language.js";
+import { _, joinSentences, listed, ngettext } from "../../../../drawing/language.js";
 import { withoutMarkers } from "../../../../judge/steps.js";
 import { button, make } from "../dom.js";
 import { download } from "../save.js";
@@ -40,10 +40,20 @@ export function nextLink({ tutorial, step }) {
   return make("a", { class: "bench-next", href: sidebarLink(page).href, onclick }, words);
 }
 
-/** Returns what surrounds the cluster after the last step. `text` is the file that passed. */
-export function ending(exercise, text, cluster, isBooks) {
+/**
+ * Returns what surrounds the cluster after the last step. `text` is the file that passed, and
+ * `supplied` are the numbers of the steps for which it has the book's code.
+ */
+export function ending(exercise, text, cluster, isBooks, supplied) {
   const file = withoutMarkers(text);
-  const title = isBooks ? _("The book's solution passes") : _("You have written Raft");
+  const own = supplied.length ? _("Your code completes this Raft") : _("You have written Raft");
+  const title = isBooks ? _("The book's solution passes") : own;
+  const credit = ngettext(
+    "The book supplied code for step {steps}.",
+    "The book supplied code for steps {steps}.",
+    supplied.length,
+    { steps: listed(supplied.map(String)) },
+  );
   const summary = _(
     "These {count} lines elect a leader, replicate a log and survive crashes. Every node below runs them: write a value, crash the leader, and read the value back.",
     { count: file.trimEnd().split("\n").length },
@@ -54,7 +64,7 @@ export function ending(exercise, text, cluster, isBooks) {
   const save = button(_("Download your {file}", { file: SOURCE }), () => download(SOURCE, file));
   return [
     make("h4", { class: "bench-title", tabindex: "-1" }, title),
-    make("p", {}, summary),
+    make("p", {}, joinSentences(supplied.length && credit, summary)),
     cluster,
     make("div", { class: "ex-does" }, save, nextLink(exercise)),
     make("p", { class: "ex-small" }, around),

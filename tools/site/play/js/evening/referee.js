@@ -44,7 +44,7 @@ export class StepReferee extends CompilerReferee {
   }
 
   /** {passed, lines, diagnostics}, with the `trace` of a failure or the `program` that passed. */
-  async verdict(files, onProgress) {
+  async verdict(files, onProgress, onCompiled = () => {}) {
     const { step } = this.exercise;
     this.onStart();
     const built = await this.#build(files, onProgress);
@@ -56,6 +56,7 @@ export class StepReferee extends CompilerReferee {
         `✗ ${_("{file} does not compile", { file: SOURCE })}`,
         ...compileErrors(output),
       ]);
+    onCompiled();
     const [{ bytes: program }] = built.programs;
     const tester = built.pack.files.get("tester.wasm");
     try {

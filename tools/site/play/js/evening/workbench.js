@@ -2,12 +2,15 @@
 // to the run that failed or to the live cluster, so that the editor keeps its full height.
 
 import { _, joinSentences } from "../../../../drawing/language.js";
+import { suppliedSteps } from "../../../../judge/carry.js";
 import { CONFLICT, squeezed } from "../../../../judge/merge.js";
 import { Unbalanced, solved } from "../../../../judge/steps.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { Card } from "../exercises/card.js";
 import { Dock, wide } from "../exercises/dock.js";
+import { hasPassed } from "../exercises/entries.js";
+import { kept } from "../exercises/marks.js";
 import { Panel } from "../exercises/panel.js";
 import { need } from "../products.js";
 import { CarryOver } from "./carry_over.js";
@@ -68,7 +71,9 @@ export class Workbench {
     editor.box.before(rules.element);
     this.links = make("span", { class: "bench-links" });
     report.busy.after(this.links);
-    if (this.card.marks.entry.state === "passed") this.links.append(nextLink(this.exercise));
+    const { entry } = this.card.marks;
+    if (entry.state === "passed" || hasPassed(entry, this.card.files))
+      this.links.append(nextLink(this.exercise));
     this.panel.onChange = () => rules.update();
     this.panel.onVerdict = (result, files) => this.#show(result, files[SOURCE]);
   }
@@ -130,10 +135,10 @@ export class Workbench {
       this.#shown = new LiveCluster(program, step);
       const { element } = this.#shown;
       const isBooks =
-        this.card.marks.entry.state === "shown" || squeezed(text) === squeezed(step.solution);
+        this.card.isSolution({ [SOURCE]: text }) || squeezed(text) === squeezed(step.solution);
       this.side.replaceChildren(
         ...(isEnding
-          ? ending(this.exercise, text, element, isBooks)
+          ? ending(this.exercise, text, element, isBooks, suppliedSteps(tutorial, kept(), text))
           : this.#passed(element, isBooks)),
       );
     }

@@ -2,7 +2,9 @@
 // a question.
 
 import { _ } from "../../../../drawing/language.js";
+import { squeezed } from "../../../../judge/merge.js";
 import { make } from "../dom.js";
+import { passedWith } from "./entries.js";
 import { askFirst, oneByOne } from "./folds.js";
 import { CAME, Marks, WORDS } from "./marks.js";
 import { same } from "./texts.js";
@@ -43,6 +45,19 @@ export class Card {
     return same(files, this.exercise.files);
   }
 
+  /**
+   * Whether the reader has opened the solution, and `files` contain it. A right prediction or fix
+   * equals the book's in any case, so it counts as the reader's.
+   */
+  isSolution(files) {
+    const { kind, step } = this.exercise;
+    if (this.marks.entry.state !== "shown" || ["predict", "hunt"].includes(kind)) return false;
+    const listings = [...this.article.querySelectorAll("details.solution pre")];
+    const pieces = step ? Object.values(step.functions) : listings.map((pre) => pre.textContent);
+    const text = squeezed(Object.values(files).join(""));
+    return pieces.every((piece) => text.includes(squeezed(piece)));
+  }
+
   /** What another tab has written meanwhile makes room, and is kept. */
   wrote(files) {
     const others = this.others.filter((one) => !same(one, files));
@@ -55,16 +70,20 @@ export class Card {
     this.note({ files, others: kept.filter((one) => !same(one, files)) });
   }
 
-  tried(passed) {
-    this.marks.tried(passed);
+  tried(passed, files) {
+    this.marks.tried(passed, files);
     this.show();
   }
 
   note(changes) {
     const { files } = changes;
     const { base, files: starter, moved } = this.exercise;
-    if (files)
-      changes = { ...changes, others: this.marks.withForeign(changes.others, starter, moved) };
+    if (files) {
+      const earlier = this.marks.othersLike(starter, moved);
+      const replaced = changes.others.filter((one) => !earlier.some((each) => same(each, one)));
+      const others = this.marks.withForeign(changes.others, starter, moved);
+      changes = { ...changes, others, passed: passedWith(this.marks.entry, replaced) };
+    }
     if (files && this.isStarter(files)) changes = { ...changes, files: undefined };
     else if (files && base && !this.begun) changes = { ...changes, base };
     this.marks.note(changes);

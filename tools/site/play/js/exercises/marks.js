@@ -1,10 +1,12 @@
 // How far the reader is, kept in the browser: {"exercises": {id: {state, hints, tries, files,
 // others}}}, as the terminal keeps it in practice/progress.json. `files` are the reader's texts,
 // `others` texts that had to make room for them. Where a browser keeps nothing, it lasts as long as
-// the page. A step of the tutorial also has a `base`: see tools/judge/carry.js.
+// the page. A step of the tutorial also has a `base`: see tools/judge/carry.js. The optional lists
+// `compiled` and `passed` have checksums of texts: see checksums.js and entries.js.
 
 import { _ } from "../../../../drawing/language.js";
 import { askToPersist } from "../save.js";
+import { checksumOf, checksumOfCode, joinedChecksums } from "./checksums.js";
 import { answersIn, isForeign } from "./migration.js";
 
 const KEY = "raft-step-by-step";
@@ -62,11 +64,17 @@ export class Marks {
     return keep({ [this.id]: { ...this.entry, ...changes } }, this.storage);
   }
 
+  /** Records that the page has compiled and linked exactly these files. */
+  compiled(files) {
+    this.note({ compiled: joinedChecksums(this.entry.compiled, checksumOfCode(files)) });
+  }
+
   /** A verdict was given: who has seen the solution has not solved it. */
-  tried(passed) {
+  tried(passed, files) {
     const { state, tries } = this.entry;
     const now = state === "shown" ? "shown" : passed || state === "passed" ? "passed" : "started";
-    this.note({ state: now, tries: tries + 1 });
+    const record = passed && { passed: joinedChecksums(this.entry.passed, checksumOf(files)) };
+    this.note({ state: now, tries: tries + 1, ...record });
   }
 }
 
@@ -93,19 +101,39 @@ function setAside(storage) {
   console.warn(`the marks were damaged; they are kept in localStorage as ${KEY}.damaged${number}`);
 }
 
-/** Puts these entries in the place of their exercises'; false if the browser does not keep them. */
-export function keep(entries, storage = storageOf(globalThis)) {
+/** Stores entries, or else keeps them until the page is closed and returns false. */
+function keep(entries, storage) {
+  if (keepAllOrNothing(entries, [], storage)) return true;
+  unkept.set(storage, { ...unkept.get(storage), ...entries });
+  return false;
+}
+
+/**
+ * Stores entries together with other `items` of the storage, each a [key, value]. If the storage
+ * is full or forbidden, changes nothing and returns false.
+ */
+export function keepAllOrNothing(entries, items, storage = storageOf(globalThis)) {
   const exercises = { ...kept(storage), ...entries };
+  const overwritten = [];
   try {
+    for (const [key, value] of items) {
+      const before = storage.getItem(key);
+      storage.setItem(key, value);
+      overwritten.push([key, before]);
+    }
     if (!stored(storage)) setAside(storage);
     storage.setItem(KEY, JSON.stringify({ exercises }));
-    unkept.delete(storage);
-    askToPersist();
-    return true;
   } catch {
-    unkept.set(storage, { ...unkept.get(storage), ...entries }); // full, or forbidden
+    // In reverse order, the storage passes only through sizes that it has already accepted.
+    for (const [key, before] of overwritten.reverse()) {
+      if (before === null) storage.removeItem(key);
+      else storage.setItem(key, before);
+    }
     return false;
   }
+  unkept.delete(storage);
+  askToPersist();
+  return true;
 }
 
 /** Only asking for it may be forbidden. */

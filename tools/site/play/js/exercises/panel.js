@@ -1,20 +1,21 @@
 // An exercise that is solved on the page: an editor, the buttons below it, the verdict.
 //
 // The editor is one of text_editor.js or code_editor.js. A referee has prepare(progress),
-// verdict(files, progress) and, if it can be stopped, cancel(). The panel's owner may set
-// `onVerdict` to a function that shows more of a verdict, and `onChange` to one that follows the
-// text.
+// verdict(files, progress, onCompiled) and, if it can be stopped, cancel(). The panel's owner may
+// set `onVerdict` to a function that shows more of a verdict, and `onChange` to one that follows
+// the text.
 
 import { N_, _, joinSentences, translated } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { keep } from "../offline.js";
 import { BuildError } from "../products.js";
 import { chosen, download } from "../save.js";
+import { stateWith } from "./entries.js";
 import { CAME, isOfMarks } from "./marks.js";
 import { Report } from "./report.js";
-import { prepare } from "./supplies.js";
+import { isCode, prepare } from "./supplies.js";
 import { withNewIncludes } from "./migration.js";
-import { inTheTerminal, textOf } from "./texts.js";
+import { inTheTerminal, same, textOf } from "./texts.js";
 import { FILE } from "../../../../judge/verdict.js";
 
 const CANNOT = {
@@ -118,7 +119,8 @@ export class Panel {
       await this.#prepared(progress);
       if (stopped()) return;
       const files = this.editor.files;
-      const verdict = await this.referee.verdict(files, progress);
+      const onCompiled = () => this.card.marks.compiled(files);
+      const verdict = await this.referee.verdict(files, progress, onCompiled);
       if (!stopped()) this.#tell(verdict, files);
     });
   }
@@ -178,7 +180,8 @@ export class Panel {
 
   #cannot({ message }) {
     const why = navigator.onLine ? (CANNOT[this.exercise.kind] ?? CANNOT.code) : CANNOT.offline;
-    return joinSentences(translated(why, { message }), inTheTerminal(this.exercise));
+    const retry = _("Press Check to try again.");
+    return joinSentences(translated(why, { message }), retry, inTheTerminal(this.exercise));
   }
 
   #idle() {
@@ -194,22 +197,26 @@ export class Panel {
 
   #tell(verdict, files) {
     const { passed, at, diagnostics = [] } = verdict;
-    this.card.tried(passed);
+    this.card.tried(passed, files);
     this.#warnIfUnsaved();
     const untouched = this.card.isStarter(files)
       ? joinSentences(_("You have not changed the starter yet."), translated(this.exercise.why))
       : "";
-    const solved =
-      this.card.marks.entry.state === "shown"
-        ? _("The book's solution passes.")
-        : _("Solved: {title}", { title: translated(this.exercise.title) });
-    this.report.show(passed ? solved : joinSentences(_("Not yet."), untouched), verdict);
+    const outcome = passed ? this.#success(files) : joinSentences(_("Not yet."), untouched);
+    this.report.show(outcome, verdict);
     if (passed) this.report.explain(this.card.article.querySelector(".solution .explanation"));
     this.editor.mark(diagnostics);
     const [first = at === undefined ? undefined : { file: FILE, line: at + 1 }] = diagnostics;
     this.spot = first && [first.file, first.line, first.column];
     this.lead.hidden = !first;
     this.onVerdict?.(verdict, files);
+  }
+
+  #success(files) {
+    if (this.card.marks.entry.state !== "shown")
+      return _("Solved: {title}", { title: translated(this.exercise.title) });
+    if (this.card.isSolution(files)) return _("The book's solution passes.");
+    return isCode(this.exercise) ? _("Your code passes.") : _("Your answer passes.");
   }
 
   /** Puts other files into the editor, keeps the reader's text, and says so. */
@@ -222,7 +229,7 @@ export class Panel {
   /** Nothing that the reader wrote is lost. */
   #reset() {
     this.card.replace(this.editor.files, this.exercise.files);
-    this.card.note({ state: "started", hints: 0 });
+    this.card.note({ state: stateWith(this.card.marks.entry), hints: 0 });
     this.#show();
     if (!this.current) this.report.show("");
   }
@@ -233,6 +240,7 @@ export class Panel {
     const mine = this.editor.files;
     this.card.note({
       files: last,
+      state: stateWith(this.card.marks.entry, last),
       others: [...(this.card.isStarter(mine) ? [] : [mine]), ...others.reverse()],
     });
     this.#show();
@@ -242,6 +250,8 @@ export class Panel {
   /** What is kept in the browser, in the editor. */
   #show() {
     this.card.seen = this.card.files;
+    // The last verdict was about another text.
+    if (!this.current && !same(this.card.seen, this.editor.files)) this.report.show("");
     this.editor.put(this.card.seen);
     this.editor.mark([]);
     this.lead.hidden = true;

@@ -1,85 +1,88 @@
-// Converts the reader's saved answers to and from files, {path: text}, in the layout of practice/.
+// Converts the reader's work to and from files, {path: text}, in the layout of practice/.
 // ./book import and ./book grade --submissions therefore accept what a page saves, and a page
-// accepts what ./book export writes.
+// accepts what ./book export writes. docs/contributing/exercise-files.rst describes the files.
+//
+// `work` is {entries, edits, wins}: see marks.js, ../listings/edits.js and ../broken/wins.js.
 
 import { _ } from "../../../../drawing/language.js";
-import { same } from "./texts.js";
+import { isEdit } from "../listings/edits.js";
+import { checksumOf, crc32 } from "./checksums.js";
+import { isAnswer, othersOf, plainMarks } from "./entries.js";
 
 const MARKS = "practice/progress.json";
-const ORDER = ["", "started", "shown", "passed"];
-const NUMBERS = ["hints", "tries"];
+// The graders of all releases skip a folder whose name starts with a dot.
+const BROWSER = "practice/.browser";
+const FORMAT = 1; // of the files in that folder
+const ANSWER = /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
+const PART = /(?:^|\/)\.browser\/(?:restore\/([\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
+const PROGRESS = /(^|\/)progress\.json$/;
+const OF_MACOS = /(^|\/)(__MACOSX\/|\._)/;
 
-/** Splits a path into an exercise's ID and a file in it. Other paths have no ID. */
-function placed(path) {
-  const [, id, file] =
-    /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/.exec(
-      path,
-    ) ?? [];
-  return { id, file };
-}
+export const isWork = (path) =>
+  !OF_MACOS.test(path) && [ANSWER, PART, PROGRESS].some((kind) => kind.test(path));
 
-export const isWork = (path) => Boolean(placed(path).id) || /(^|\/)progress\.json$/.test(path);
+const json = (value) => `${JSON.stringify(value, null, 1)}\n`;
 
-/** Converts the entries of marks.js to files. */
-export function filesOf(entries) {
+export function filesOf({ entries, edits, wins }) {
   const marks = {};
   const files = {};
+  const addPart = (name, part) => {
+    files[`${BROWSER}/${name}.json`] = json({ format: FORMAT, ...part });
+  };
   for (const [id, entry] of Object.entries(entries)) {
-    marks[id] = plain(entry);
+    marks[id] = plainMarks(entry);
     for (const [path, text] of Object.entries(entry?.files ?? {}))
       files[`practice/${id}/${path}`] = text;
+    othersOf(entry).forEach((other, at) => {
+      const position = String(at + 1).padStart(3, "0");
+      addPart(`restore/${id}/${position}-${checksumOf(other)}`, { files: other });
+    });
   }
-  return { ...files, [MARKS]: `${JSON.stringify({ exercises: marks }, null, 1)}\n` };
+  // An edit's name has characters that Windows forbids in a path.
+  for (const [name, edit] of Object.entries(edits))
+    addPart(`edits/${name.split("/")[0]}-${crc32(name)}`, { name, edit });
+  for (const level of wins) addPart(`break-it/${level}`, { level });
+  return { ...files, [MARKS]: json({ exercises: marks }) };
 }
 
-/** Converts files to entries, ignoring exercises that are not in `known`. */
-export function entriesOf(files, known) {
-  const entries = {};
-  const of = (id) => (entries[id] ??= { state: "", hints: 0, tries: 0 });
-  for (const [path, text] of Object.entries(files)) {
-    const { id, file } = placed(path);
-    if (known.includes(id)) (of(id).files ??= {})[file] = text;
-    if (id) continue;
-    for (const [marked, marks] of Object.entries(marksIn(path, text)))
-      if (known.includes(marked)) Object.assign(of(marked), plain(marks));
+/** Returns the work in files that `isWork` accepts. Throws a readable error for an invalid file. */
+export function workOf(files) {
+  const work = { entries: {}, edits: {}, wins: [] };
+  const entryOf = (id) => (work.entries[id] ??= plainMarks());
+  for (const path of Object.keys(files).sort()) {
+    const text = files[path];
+    if (PART.test(path)) readPart(path, text, work, entryOf);
+    else if (ANSWER.test(path)) {
+      const [, id, file] = ANSWER.exec(path);
+      (entryOf(id).files ??= {})[file] = text;
+    } else
+      for (const [id, marks] of Object.entries(marksIn(path, text)))
+        if (id.includes("/")) Object.assign(entryOf(id), plainMarks(marks));
   }
-  for (const entry of Object.values(entries)) if (entry.files) entry.state ||= "started";
-  return entries;
+  for (const entry of Object.values(work.entries)) if (entry.files) entry.state ||= "started";
+  return work;
+}
+
+function readPart(path, text, work, entryOf) {
+  const [, id, kind] = PART.exec(path);
+  const part = parsed(text);
+  const { files, name, edit, level } = part?.format === FORMAT ? part : {};
+  if (id && isAnswer(files)) (entryOf(id).others ??= []).push(files);
+  else if (kind === "edits" && typeof name === "string" && isEdit(edit)) work.edits[name] = edit;
+  else if (kind === "break-it" && Number.isInteger(level)) work.wins.push(level);
+  else throw new Error(_("{path} is damaged, or needs a newer copy of the book", { path }));
 }
 
 function marksIn(path, text) {
-  try {
-    return JSON.parse(text).exercises ?? {};
-  } catch {
-    throw new Error(_("{path} contains no exercise progress", { path }));
-  }
+  const progress = parsed(text);
+  if (!progress) throw new Error(_("{path} contains no exercise progress", { path }));
+  return progress.exercises ?? {};
 }
 
-const plain = (marks) => ({
-  state: ORDER.includes(marks?.state) ? marks.state : "",
-  ...Object.fromEntries(NUMBERS.map((name) => [name, Math.max(0, Math.trunc(marks?.[name]) || 0)])),
-});
-
-/**
- * Merges an imported entry into the local one, keeping the more advanced progress. The imported
- * text replaces the local text, unless only the local text has passed. The other text is kept as a
- * backup. tools/book/work/archive.py has the same rule.
- */
-export function joined(local, imported) {
-  const [further] = [local.state ?? "", imported.state].sort(
-    (one, other) => ORDER.indexOf(other) - ORDER.indexOf(one),
-  );
-  const marks = Object.fromEntries(
-    NUMBERS.map((name) => [name, Math.max(local[name] ?? 0, imported[name])]),
-  );
-  const both = { ...local, ...marks, state: further };
-  if (!imported.files || (local.files && same(imported.files, local.files))) return both;
-  const stays = local.files && local.state === "passed" && imported.state !== "passed";
-  if (!stays) delete both.base; // it describes the local text
-  if (!local.files) return { ...both, files: imported.files };
-  const [files, other] = stays ? [local.files, imported.files] : [imported.files, local.files];
-  const others = [...(local.others ?? []), other].filter(
-    (one, at, all) => !same(one, files) && all.findIndex((each) => same(each, one)) === at,
-  );
-  return { ...both, files, others };
+function parsed(text) {
+  try {
+    return JSON.parse(text);
+  } catch {
+    return undefined;
+  }
 }

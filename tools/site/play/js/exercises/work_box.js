@@ -1,16 +1,17 @@
-// The box below a page's exercises that exports all of the reader's answers as a zip, or imports
-// one.
+// The box below a page's exercises that saves all of the reader's work as a zip, or opens one.
 
 import { _, joinSentences, listed, ngettext } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { need, stateOf } from "../products.js";
 import { chosen, download } from "../save.js";
-import { CAME, keep, kept } from "./marks.js";
-import { entriesOf, filesOf, isWork, joined } from "./work.js";
+import { othersOf } from "./entries.js";
+import { CAME } from "./marks.js";
+import { addWork, startAgain, storedWork, takeAnswers, takeEdits } from "./stored_work.js";
+import { filesOf, isWork, workOf } from "./work.js";
 
 const NAME = "raft-work.zip";
 const WORDS = _(
-  "Your answers for all chapters are stored only in this browser, which may delete them without warning. The zip file is your backup, and also moves them to another browser or to the terminal.",
+  "Your answers, repairs and edits for all chapters are stored only in this browser, which may delete them without warning. The zip file is your backup, and also moves them to another browser or to the terminal.",
 );
 
 /** Loads the zip library on first use. */
@@ -23,73 +24,141 @@ async function zipper(onProgress) {
   }
 }
 
+const note = (words) => make("p", { class: "ex-small" }, words);
+const failure = ({ message }) => _("{message}; nothing was changed.", { message });
+
 export class WorkBox extends HTMLElement {
   connectedCallback() {
-    this.words = make("p", { class: "ex-small", role: "status" }, WORDS);
+    this.status = make("div", { role: "status" }, note(WORDS));
     const actions = [
       button(_("Save all as a zip"), () => this.#does(save)),
       button(_("Open a zip"), () => this.#does(open)),
     ];
-    this.append(make("div", { class: "ex-does" }, ...actions), this.words);
+    this.append(make("div", { class: "ex-does" }, ...actions), this.status);
     this.classList.add("alive");
     stateOf("scripts").then((state) => {
       if (state === "absent") this.remove();
     });
   }
 
+  /** `what` returns the elements that report its result. */
   async #does(what) {
+    const show = (...parts) => this.status.replaceChildren(...parts.filter(Boolean));
     try {
-      this.words.textContent = await what(() => {
-        this.words.textContent = _("Building the zip library (first time only) …");
-      });
-    } catch ({ message }) {
-      this.words.textContent = _("{message}; nothing was changed.", { message });
+      show(...(await what(() => show(note(_("Building the zip library (first time only) …"))))));
+    } catch (error) {
+      show(note(failure(error)));
     }
   }
 }
 
+/** Counts the parts of `work` in words, or returns "" if the reader has written nothing. */
+function contentsOf({ entries, edits, wins }) {
+  const answers = Object.values(entries).filter((entry) => entry?.files).length;
+  const others = Object.values(entries).flatMap(othersOf).length;
+  const files = Object.keys(edits).length;
+  return listed([
+    answers && ngettext("{count} exercise", "{count} exercises", answers),
+    others && ngettext("{count} text to restore", "{count} texts to restore", others),
+    files && ngettext("{count} repair or edited file", "{count} repairs or edited files", files),
+    wins.length && ngettext("{count} win in Break it", "{count} wins in Break it", wins.length),
+  ]);
+}
+
 async function save(onProgress) {
-  const entries = kept();
-  const started = Object.values(entries).filter((entry) => entry?.files);
-  if (!started.length) return _("You have written nothing in this browser yet.");
+  const work = storedWork();
+  const contents = contentsOf(work);
+  if (!contents) return [note(_("You have written nothing in this browser yet."))];
   const { zip } = await zipper(onProgress);
-  download(NAME, zip(filesOf(entries)), "application/zip");
-  return ngettext(
-    "{count} exercise saved. In the terminal: ./book import {name}",
-    "{count} exercises saved. In the terminal: ./book import {name}",
-    started.length,
-    { name: NAME },
-  );
+  download(NAME, zip(filesOf(work)), "application/zip");
+  const blanks = { contents, name: NAME };
+  return [note(_("{contents} saved. In the terminal: ./book import {name}", blanks))];
 }
 
 async function open(onProgress) {
   const { name, bytes } = await chosen(".zip,application/zip");
   const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
-  const imported = entriesOf(unzip(name, bytes, isWork), known);
-  const ids = Object.keys(imported);
-  if (!ids.length) throw new Error(_("{name} contains no exercise of this book", { name }));
-  const local = kept();
-  const both = ids.map((id) => [id, joined(local[id] ?? {}, imported[id])]);
-  if (!keep(Object.fromEntries(both)))
-    throw new Error(_("This browser's local storage is full or unavailable"));
+  const work = workOf(unzip(name, bytes, isWork));
+  if (!known.some((id) => id in work.entries) && !contentsOf({ ...work, entries: {} }))
+    throw new Error(_("{name} contains no exercise of this book", { name }));
+  const result = addWork(work, known);
   dispatchEvent(new Event(CAME));
-  const conflicting = both.filter(
-    ([id, { others }]) => others?.length > (local[id]?.others?.length ?? 0),
-  );
-  const where = conflicting.length
-    ? _(
+  return [note(summaryOf(name, result)), ...choices(work, result)];
+}
+
+function summaryOf(name, { added, replaced, unknown }) {
+  const contents = contentsOf(added);
+  return joinSentences(
+    contents
+      ? _("Imported {contents} from {name}.", { contents, name })
+      : _("Opened {name}.", { name }),
+    replaced.length &&
+      _(
         "The zip replaced your text in these exercises: {ids}. Press “Restore my text” to get it back.",
-        {
-          ids: listed(conflicting.map(([id]) => id)),
-        },
-      )
-    : "";
-  const summary = ngettext(
-    "Imported {count} exercise from {name}.",
-    "Imported {count} exercises from {name}.",
-    ids.length,
-    { name },
+        { ids: listed(replaced) },
+      ),
+    unknown.length &&
+      _("This copy of the book lacks these exercises, so they were left out: {ids}.", {
+        ids: listed(unknown),
+      }),
   );
-  return joinSentences(summary, where);
+}
+
+/** Returns a notice with a button for each way in which the browser still differs from the zip. */
+function choices(work, { solved, extra, edited }) {
+  const ids = (list) => ({ ids: listed(list) });
+  const files = listed(edited.map((name) => `${name.split("/")[0]} (${name.split("/").at(-1)})`));
+  return [
+    solved.length &&
+      choice(
+        _("This browser's solved answers were kept instead of the zip's in: {ids}.", ids(solved)),
+        _("Take the zip's answers"),
+        () => takeAnswers(work, solved),
+        _(
+          "The zip's answers are now in: {ids}. “Restore my text” brings back a solved answer.",
+          ids(solved),
+        ),
+      ),
+    extra.length &&
+      choice(
+        _(
+          "This browser also has answers that the zip lacks, and your next zip will include them: {ids}.",
+          ids(extra),
+        ),
+        _("Start those exercises again"),
+        () => startAgain(extra),
+        _(
+          "These exercises have their starters again: {ids}. “Restore my text” brings back an answer.",
+          ids(extra),
+        ),
+      ),
+    edited.length &&
+      choice(
+        _(
+          "This browser's repairs or edits were kept instead of the zip's in: {files}. Overwriting them cannot be undone.",
+          { files },
+        ),
+        _("Overwrite them with the zip's"),
+        () => takeEdits(work, edited),
+        _("The zip's repairs or edits are now in: {files}.", { files }),
+      ),
+  ];
+}
+
+function choice(situation, label, change, outcome) {
+  const words = make("span", { tabindex: "-1" }, situation);
+  const action = button(label, () => {
+    try {
+      change();
+    } catch (error) {
+      words.textContent = joinSentences(situation, failure(error));
+      return;
+    }
+    dispatchEvent(new Event(CAME));
+    words.textContent = outcome;
+    words.focus();
+    action.remove();
+  });
+  return make("div", { class: "ex-notice" }, words, action);
 }

@@ -7,6 +7,7 @@
 import { _, joinSentences, listed } from "../../../../drawing/language.js";
 import { button, make } from "../dom.js";
 import { Dock, wide } from "../exercises/dock.js";
+import { CAME } from "../exercises/marks.js";
 import { isKept } from "../exercises/offer.js";
 import { Report } from "../exercises/report.js";
 import { BuildError, manifest } from "../products.js";
@@ -46,6 +47,7 @@ export class Bench {
     addEventListener("storage", ({ key }) => {
       if (this.edits && key?.startsWith(this.edits.prefix)) this.#load(); // from another tab
     });
+    addEventListener(CAME, () => this.edits && this.#load());
   }
 
   #buttons() {

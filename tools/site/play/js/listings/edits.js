@@ -6,9 +6,11 @@
 // made, with "#2" for the test's second bug, or "attempt:NAME". `base` is a hash of the text that
 // the reader started from.
 
+import { withStorage } from "../animation/views.js";
 import { askToPersist } from "../save.js";
 
 const FORMAT = 1;
+const PREFIX = "raft-step-by-step.listings/";
 export const OWN = "own";
 
 const unsaved = new Map(); // by key: the values that the browser refused to store
@@ -19,10 +21,38 @@ function hash(text) {
   return sum;
 }
 
+export const isEdit = (value) => value?.format === FORMAT && typeof value.text === "string";
+
+/** Ignores a value that is damaged or has another format. */
+function read(key) {
+  try {
+    const value = JSON.parse(unsaved.has(key) ? unsaved.get(key) : localStorage.getItem(key));
+    return isEdit(value) ? value : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** The values of all chapters' edits, by their names, CHAPTER/VARIANT/PATH. */
+export function allEdits() {
+  const keys = [...(withStorage(Object.keys) ?? []), ...unsaved.keys()];
+  const edited = keys.filter((key) => key.startsWith(PREFIX) && read(key));
+  return Object.fromEntries(edited.map((key) => [key.slice(PREFIX.length), read(key)]));
+}
+
+/** The items of localStorage for edits like those of `allEdits`, as [key, value]. */
+export const itemsOfEdits = (edits) =>
+  Object.entries(edits).map(([name, value]) => [PREFIX + name, JSON.stringify(value)]);
+
+/** Lets the stored edits of these names replace the values that the browser had refused. */
+export function forgetUnsaved(names) {
+  for (const name of names) unsaved.delete(PREFIX + name);
+}
+
 export class Edits {
   /** `originals` are the unedited texts, by path. */
   constructor(chapter, variant, originals) {
-    this.prefix = `raft-step-by-step.listings/${chapter}/${variant}/`;
+    this.prefix = `${PREFIX}${chapter}/${variant}/`;
     this.originals = originals;
   }
 
@@ -58,14 +88,7 @@ export class Edits {
     }
   }
 
-  /** Ignores a value that is damaged or has another format. */
   #read(path) {
-    const key = this.prefix + path;
-    try {
-      const value = JSON.parse(unsaved.has(key) ? unsaved.get(key) : localStorage.getItem(key));
-      return value.format === FORMAT && typeof value.text === "string" ? value : undefined;
-    } catch {
-      return undefined;
-    }
+    return read(this.prefix + path);
   }
 }

@@ -4,6 +4,8 @@ import { readFileSync } from "node:fs";
 import { test } from "node:test";
 import { Marks } from "../../js/exercises/marks.js";
 
+const RIGHT = { "answer.txt": "123456789" };
+
 function storage(text = null) {
   return {
     text,
@@ -23,10 +25,10 @@ test("an exercise's marks are kept, and others' with them", () => {
   const [one, other] = [new Marks("a/one", kept), new Marks("a/other", kept)];
   one.tried(false);
   other.note({ hints: 2 });
-  one.tried(true);
+  one.tried(true, RIGHT);
   one.tried(false); // solved is solved
   assert.deepEqual(JSON.parse(kept.text).exercises, {
-    "a/one": { state: "passed", hints: 0, tries: 3 },
+    "a/one": { state: "passed", hints: 0, tries: 3, passed: ["cbf43926"] },
     "a/other": { state: "", hints: 2, tries: 0 },
   });
 });
@@ -51,7 +53,7 @@ test("the reader's files are kept, if they are still the exercise's", () => {
 test("who has seen the solution has not solved it", () => {
   const marks = new Marks("a/one", storage());
   marks.note({ state: "shown" });
-  marks.tried(true);
+  marks.tried(true, RIGHT);
   assert.equal(marks.entry.state, "shown");
 });
 
@@ -64,9 +66,9 @@ test("what is not ours, or can't be kept, does no harm", () => {
       throw new Error("full");
     },
   };
-  new Marks("a/one", full).tried(true);
+  new Marks("a/one", full).tried(true, RIGHT);
   assert.equal(new Marks("a/one", full).entry.state, "passed"); // as long as the page
-  new Marks("a/one", undefined).tried(true);
+  new Marks("a/one", undefined).tried(true, RIGHT);
 });
 
 test("marks that are damaged are set aside, the second time too", (t) => {
@@ -75,8 +77,8 @@ test("marks that are damaged are set aside, the second time too", (t) => {
   const damaged = ['{"exercises": {"a/one": {"files": {"answer.txt": "min', '{"exercises": []}'];
   for (const text of damaged) {
     kept.text = text;
-    new Marks("a/one", kept).tried(true);
-    new Marks("a/other", kept).tried(true);
+    new Marks("a/one", kept).tried(true, RIGHT);
+    new Marks("a/other", kept).tried(true, RIGHT);
   }
   assert.deepEqual(Object.values(kept.aside), damaged);
   assert.deepEqual(Object.keys(JSON.parse(kept.text).exercises), ["a/one", "a/other"]);

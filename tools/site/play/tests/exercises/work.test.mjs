@@ -1,30 +1,55 @@
 // Tests the export of a reader's answers in the layout of practice/, and the merging of imports.
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { checksumOf, checksumOfCode, joinedChecksums } from "../../js/exercises/checksums.js";
+import { joined, stateWith } from "../../js/exercises/entries.js";
 import { textOf } from "../../js/exercises/texts.js";
-import { entriesOf, filesOf, isWork, joined } from "../../js/exercises/work.js";
+import { filesOf, isWork, workOf } from "../../js/exercises/work.js";
 import { unzip, zip } from "../../js/exercises/zip.js";
 
 const STARTED = { state: "started", hints: 1, tries: 2 };
 const local = { ...STARTED, files: { "answer.txt": "mine\n" } };
 const imported = { ...STARTED, state: "passed", hints: 0, files: { "answer.txt": "theirs\n" } };
 
+const NOTHING = { entries: {}, edits: {}, wins: [] };
+const reopened = (work) => workOf(unzip("x.zip", zip(filesOf(work)), isWork));
+
 test("what is saved in one browser is opened in another", () => {
-  const entries = {
-    "log/one": { ...local, others: [{ "answer.txt": "older" }] },
-    "raft/two": { ...imported, files: { "code/a/b.cpp": "int ü;\n", "answer.txt": "" } },
-    "raft/seen": { state: "shown", hints: 3, tries: 0 },
+  const others = Array.from({ length: 12 }, (_, at) => ({ "answer.txt": `text ${at}` }));
+  const work = {
+    entries: {
+      "log/one": { ...local, others, passed: [checksumOf(others[3])] },
+      "raft/two": { ...imported, files: { "code/a/b.cpp": "int ü;\n" }, compiled: ["0a1b2c3d"] },
+      "raft/seen": { state: "shown", hints: 3, tries: 0 },
+      "raft/again": { ...STARTED, others: [local.files] },
+    },
+    edits: {
+      "log/attempt:keep-matching/code/raft/log.cpp": { format: 1, base: -7, text: "// 修复\n" },
+      "log/Log/Kinds.Appends/0#2/code/raft/log.cpp": { format: 1, base: 8, text: "" },
+    },
+    wins: [1, 8],
   };
-  const files = unzip("x.zip", zip(filesOf(entries)), isWork);
-  assert.deepEqual(Object.keys(files), [
-    "practice/log/one/answer.txt",
-    "practice/raft/two/code/a/b.cpp",
-    "practice/raft/two/answer.txt",
-    "practice/progress.json",
-  ]);
-  const { others: _, ...one } = entries["log/one"];
-  assert.deepEqual(entriesOf(files, Object.keys(entries)), { ...entries, "log/one": one });
-  assert.deepEqual(Object.keys(entriesOf(files, ["log/one", "gone/by"])), ["log/one"]);
+  assert.deepEqual(reopened(work), work);
+  const paths = Object.keys(filesOf(work));
+  for (const path of paths) assert.match(path, /^[\w./-]+$/);
+  assert.deepEqual(
+    paths.filter((path) => !path.startsWith("practice/.browser/")),
+    ["practice/log/one/answer.txt", "practice/raft/two/code/a/b.cpp", "practice/progress.json"],
+  );
+});
+
+test("the checksum of compiled code is zlib's CRC-32 of the C++ files", () => {
+  assert.equal(checksumOfCode({ "raft.cpp": "123456789" }), "cbf43926");
+  const files = { "code/b.cpp": "int ü;\n", "answer.txt": "x", "code/a.hpp": "// a\n" };
+  assert.equal(checksumOfCode(files), "718885a1");
+  const many = Array.from({ length: 100 }, (_, at) => String(at));
+  assert.deepEqual(joinedChecksums(many, 7, "0", "new"), [...many.slice(2), "0", "new"]);
+});
+
+test("a damaged or newer part makes the whole zip invalid", () => {
+  const [path] = Object.keys(filesOf({ ...NOTHING, wins: [1] }));
+  for (const text of ["{", "null", '{"format": 2, "level": 1}', '{"format": 1, "level": "x"}'])
+    assert.throws(() => workOf({ [path]: text }), /1.json is damaged, or needs a newer copy/);
 });
 
 test("only the reader's own files are imported from a manually zipped folder", () => {
@@ -35,18 +60,27 @@ test("only the reader's own files are imported from a manually zipped folder", (
     "practice/log/one/test.cpp",
     "practice/log/one/answer.txt.bak",
     "practice/own/README.md",
+    "__MACOSX/practice/log/one/code/a/._b.hpp",
+    "practice/log/one/code/a/._b.hpp",
+    "practice/.browser/break-it/._1.json",
+    "practice/.browser/break-it/1.json.bak",
   ])
     assert.ok(!isWork(path), path);
 });
 
 test("invalid progress entries are ignored", () => {
   const marks = (value) =>
-    entriesOf({ "progress.json": JSON.stringify({ exercises: { "a/b": value } }) }, ["a/b"])["a/b"];
+    workOf({ "progress.json": JSON.stringify({ exercises: { "a/b": value } }) }).entries["a/b"];
   const none = { state: "", hints: 0, tries: 0 };
-  for (const value of [null, 7, { state: "best", hints: -1, tries: "x" }, { state: ["passed"] }])
+  for (const value of [
+    null,
+    7,
+    { state: "best", hints: -1, tries: "x" },
+    { state: ["passed"], compiled: [7] },
+  ])
     assert.deepEqual(marks(value), none);
   assert.throws(
-    () => entriesOf({ "progress.json": "{" }, []),
+    () => workOf({ "progress.json": "{" }),
     /progress.json contains no exercise progress/,
   );
 });
@@ -63,6 +97,16 @@ test("merging keeps both texts, and does not replace a solved text", () => {
   ]);
   assert.deepEqual(joined({}, local), local);
   assert.deepEqual(joined(local, { ...STARTED, state: "shown" }), { ...local, state: "shown" });
+});
+
+test("after merging, only a text that has passed has the mark", () => {
+  const { files: _, ...markOnly } = imported;
+  assert.equal(joined(markOnly, local).state, "started");
+  assert.equal(joined(local, markOnly).state, "started");
+  assert.equal(joined(local, { ...imported, files: local.files }).state, "passed");
+  const both = joined({ ...local, state: "passed" }, imported);
+  assert.deepEqual([both.files, stateWith(both, local.files)], [imported.files, "passed"]);
+  assert.equal(stateWith(joined(imported, local), local.files), "started");
 });
 
 test("a file that is not a zip, is truncated or is not text gets a readable error", () => {
