@@ -8,7 +8,6 @@
 #if STAGE >= PLANTED_BUGS
 #include "etcdserver/testing/solo_member_test.hpp"
 #include "etcdserver/v3_server.hpp"
-#include "raftdaemon/deleted_data.hpp"
 #endif
 
 namespace etcdserver {
@@ -286,45 +285,6 @@ TEST(V3Dispatch, RestartsTheTimeoutOnlyOfCallsThatQueueBehindBackpressure) {
   EXPECT_EQ(restarts(kLeaseTimeToLive, pb::marshal(pb::LeaseTimeToLiveRequest{7})), 0);
   EXPECT_EQ(restarts(kLeaseTimeToLive, kUndecodable), 0);
   EXPECT_EQ(restarts(kRangeStream, pb::marshal(pb::RangeRequest{"a"})), 1);
-}
-
-TEST(V3Dispatch, RejectsOnlyTheWritesOfClientsWhileTheDataIsDeleted) {
-  csp::Atomic<bool> isDeleted = true;
-  SoloMember member;
-  member.service.isDataDeleted = [&] { return isDeleted.load(); };
-  V3OfSolo v3(member);
-  const auto statusFor = [&](const char* method, const auto& request) {
-    return v3.dispatch(recordingOf(pb::marshal(request), method))->status();
-  };
-  const Status rejected{Code::DataLoss, raftdaemon::kDataDeleted};
-  const pb::RequestOp put{putOf("a", "1")};
-  const pb::RequestOp get{pb::RangeRequest{"a"}};
-
-  for (const char* method :
-       {kPut, kDeleteRange, kCompact, kLeaseGrant, kLeaseRevoke, kLock, kUnlock,
-        kCampaign, kAuthEnable, kAuthDisable, kUserAdd, kUserDelete, kUserChangePassword,
-        kUserGrantRole, kUserRevokeRole, kRoleAdd, kRoleDelete, kRoleGrantPermission,
-        kRoleRevokePermission}) {
-    EXPECT_EQ(statusFor(method, pb::EmptyRequest()), rejected) << method;
-  }
-  EXPECT_EQ(statusFor(kTxn, txnOf({}, {get}, {{txnOf({}, {put})}})), rejected);
-  EXPECT_EQ(statusFor(kAlarm, pb::AlarmRequest{pb::AlarmAction::Deactivate}), rejected);
-  EXPECT_EQ(member.service.revision(), 1);
-
-  for (const char* method : {kAlarm, kStatus, kMemberList, kLeaseLeases, kAuthStatus}) {
-    EXPECT_EQ(statusFor(method, pb::EmptyRequest()), Status()) << method;
-  }
-  for (const char* method : {kAuthenticate, kUserList, kRoleGet, kMemberRemove}) {
-    EXPECT_NE(statusFor(method, pb::EmptyRequest()), rejected) << method;
-  }
-  EXPECT_EQ(statusFor(kRange, pb::RangeRequest{"a"}), Status());
-  EXPECT_EQ(statusFor(kTxn, txnOf({}, {{txnOf({}, {get})}})), Status());
-  const RecordingPtr own = recordingOf(pb::marshal(txnOf({}, {put})), kTxn);
-  own->request.credentials.isMember = true;  // as when a lock's waiter has left
-  EXPECT_EQ(v3.dispatch(own)->status(), Status());
-
-  isDeleted = false;
-  EXPECT_EQ(statusFor(kPut, putOf("a", "2")), Status());
 }
 
 TEST(V3Dispatch, RejectsACallThatNeedsALeaderOnlyWhileThereIsNone) {

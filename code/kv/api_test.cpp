@@ -20,6 +20,7 @@
 #if STAGE >= PLANTED_BUGS
 #include "base/text.hpp"
 #include "fs/memory_disk.hpp"
+#include "kv/routes_test.hpp"
 #include "kv/store_metrics.hpp"
 #include "raftdaemon/child_process_test.hpp"
 #include "raftdaemon/members_api.hpp"
@@ -343,73 +344,6 @@ TEST(HttpCall, ReportsItsSizeAndArrivalTime) {
 
 using raftdaemon::test::expectLike;
 
-// Member 1 behind its HTTP routes. Its peers never start.
-class Routes : public testing::Test {
- protected:
-  Routes() { flags_.dataDir = "d"; }
-  ~Routes() override {
-    if (server_) server_->stop();
-  }
-
-  // Only a cluster of one elects a leader. With no member, the cluster already exists.
-  void start(raft::NodeId members) {
-    server::Options options{.peer = {.id = 1, .urls = {"unix:1"}},
-                            .limits = {.segmentSize = 65'536}};
-    for (raft::NodeId id = 1; id <= members; ++id) {
-      options.members.push_back({.id = id, .peerUrls = {base::text("unix:", id)}});
-    }
-    options.heartbeatInterval = std::chrono::milliseconds(members == 1 ? 2 : 60'000);
-    options.electionTimeout = 5 * options.heartbeatInterval;
-    options.readIndexRetry = options.electionTimeout;
-    server_ = *server::Server::start(disk_, std::move(options), store_);
-    while (server_->status().applied < members) csp::yield();
-    const auto api =
-        newApi(flags_, *server_, store_, [this] { return isDeleted_.load(); });
-    const auto handle = [api](raftnet::HttpCall call) {
-      raftnet::HttpRequest& request = call.request();
-      if (request.query.contains("late")) request.came -= raftnet::kRequestTimeout;
-      api(std::move(call));
-    };
-    http_ = *raftnet::HttpServer::open("unix:api", handle);
-  }
-
-  // Returns the status and the body. With ?late, the request's deadline has passed.
-  static std::string send(const char* method, const std::string& path,
-                          const std::string& body = "") {
-    httplib::Request request;
-    request.method = method;
-    request.path = path;
-    request.body = body;
-    const auto client = rafthttp::newClient("unix:api", {});
-    client->set_read_timeout(std::chrono::seconds(60));
-    const auto response = client->send(request);
-    return response ? base::text(response->status, " ", response->body) : "no response";
-  }
-
-  void receive(raftpb::Message m) {
-    m.to = 1;
-    m.from = 2;
-    m.term = 2;
-    EXPECT_FALSE(server_->process({}, std::move(m)));
-  }
-
-  csp::Atomic<bool> isDeleted_ = false;
-
-  // Returns the value of a metric, or -1 if it is missing.
-  double metric(const std::string& name) {
-    const std::string all = raftdaemon::metricsOf(flags_, *server_);
-    const std::size_t at = all.find("\n" + name + " ");
-    return at == std::string::npos ? -1 : std::stod(all.substr(at + name.size() + 2));
-  }
-
-  const raftdaemon::test::WorkingFolder folder_;
-  raftdaemon::Flags flags_;
-  fs::MemoryDisk disk_;
-  Store store_;
-  std::unique_ptr<server::Server> server_;
-  std::unique_ptr<raftnet::HttpServer> http_;
-};
-
 TEST_F(Routes, WithoutALeaderOnlyLocalRequestsSucceed) {
   start(2);
   store_.apply({.data = Request{.changes = {{"a", "1"}}}.encode()});
@@ -460,20 +394,6 @@ TEST_F(Routes, TheQuotaAdmitsAPutThatFitsExactlyAndEveryDeletion) {
   EXPECT_EQ(send("DELETE", "/kv/a"), "204 ");
   expectLike(send("PUT", "/kv/a", "123456"), "507 *");
   expectLike(metricsOf(flags_, store_), "*\netcd_server_quota_backend_bytes 10\n");
-}
-
-TEST_F(Routes, OnlyWritesAreRejectedWhileTheDataIsDeleted) {
-  start(1);
-  EXPECT_EQ(send("PUT", "/kv/a", "1"), "204 ");
-  isDeleted_ = true;
-  expectLike(send("PUT", "/kv/a", "2"), "507 this member rejects writes, because *");
-  expectLike(send("DELETE", "/kv/a"), "507 this member rejects writes, because *");
-  EXPECT_EQ(send("GET", "/kv/a"), "200 1");
-  expectLike(send("GET", "/snapshot"), "200 *");
-  expectLike(send("POST", "/members", R"({"peerURLs": ["unix:2"], "isLearner": true})"),
-             "201 *");
-  isDeleted_ = false;
-  EXPECT_EQ(send("DELETE", "/kv/a"), "204 ");
 }
 
 TEST_F(Routes, ALimitAboveOneBatchOfKeysIsExact) {

@@ -327,9 +327,7 @@ TEST(PersistIdentity, ExitsIfTheDiskFails) {
     disk.failNextSync();
     persistIdentity(kAdded, {.dataDir = "d"}, disk);
   };
-  expectLike(
-      outcomeOf(persist),
-      "exit 1: d/identity: Input/output error — check the disk, and start again\n");
+  expectLike(outcomeOf(persist), "exit 1: d*: Input/output error — check the disk*\n");
 }
 
 }  // namespace

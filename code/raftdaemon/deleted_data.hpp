@@ -6,7 +6,8 @@
 // next snapshot or log segment, and would then stop with an error.
 //
 // etcd exits instead, when purge.go in client/pkg/fileutil cannot list a directory.
-// Tested by raftdaemon/deleted_data_test.cpp and `./book test --only remedies`.
+// Tested by raftdaemon/deleted_data_test.cpp, raftdaemon/rejected_writes_test.cpp and
+// `./book test --only remedies`.
 #pragma once
 
 #include <memory>

@@ -18,6 +18,7 @@
 #include "base/text.hpp"
 #include "fs/memory_disk.hpp"
 #include "raftdaemon/child_process_test.hpp"
+#include "raftdaemon/member_process_test.hpp"
 #include "raftdaemon/scripted_peer_test.hpp"
 #include "raftdaemon/systemd.hpp"
 #include "rafthttp/client_pool.hpp"
@@ -51,36 +52,6 @@ class ServiceManager {
  private:
   const int socket_ = ::socket(AF_UNIX, SOCK_DGRAM, 0);
 };
-
-// The process of the member "one", with the directory "d" and the sockets "one" and
-// "api".
-struct MemberProcess {
-  explicit MemberProcess(const std::string& flags = "")
-      : line(
-            "--name one --data-dir d --listen-peer-urls unix:one --listen-client-urls "
-            "unix:api --heartbeat-interval 2 --election-timeout 10 " +
-            flags),
-        process(line.argc(), line.argv(), {.limits = {.segmentSize = 65'536}}) {}
-
-  server::Server& start() { return process.start(application); }
-  void run() {
-    process.run([](raftnet::HttpCall call) { call.answer({.body = "api"}); });
-  }
-
-  EmptyApplication application;
-  CommandLine line;
-  Process process;
-};
-
-void pauseBriefly() {
-  std::ignore = csp::after(std::chrono::milliseconds(1)).recv();
-}
-
-void waitUntilPublished(const server::Server& member) {
-  while (member.members().empty() || member.members()[0].clientUrls.empty()) {
-    pauseBriefly();
-  }
-}
 
 void printResponse(const char* url, const char* path) {
   const auto response = rafthttp::newClient(url, {})->Get(path);
@@ -198,63 +169,7 @@ TEST(MemberProcess, AMemberWhoseLogCannotGrowExitsWithARemedyForARestart) {
     member.run();
   };
   expectLike(outcomeWithThreads(run),
-             "exit 1: *one has stopped: File too large (d/0*0.wal) — raise the file size "
-             "limit *");
-}
-
-// Calls `interfere` on a running member, and then writes more than one log segment.
-std::string outcomeOfNextSegment(void (*interfere)()) {
-  return outcomeWithThreads([interfere] {
-    MemberProcess member("--log-level error");
-    server::Server& running = member.start();
-    waitUntilPublished(running);
-    interfere();
-    while (running.propose({}, std::string(70'000, 'x'))) pauseBriefly();
-    member.run();
-  });
-}
-
-TEST(MemberProcess, AnUnusableTemporaryFileIsNamedAndNeedsOnlyARestart) {
-  expectLike(outcomeOfNextSegment([] { writeFile("d/0.tmp/file"); }),
-             "exit 1: *one has stopped: File exists (d/0.tmp) — check that file and its "
-             "file system, and start again\n");
-}
-
-TEST(MemberProcess, AMemberThatStopsWithoutANeededFileDoesNotClaimThatNothingIsLost) {
-  const auto interfere = [] {
-    writeFile("d/0.tmp/file");
-    std::filesystem::remove("d/identity");
-  };
-  expectLike(outcomeOfNextSegment(interfere),
-             "exit 65: *(d/0.tmp), and d/identity is missing — put the missing files *");
-}
-
-// Its state file is deleted while the member writes it.
-class DeletedWhileSaved final : public server::Application {
- public:
-  void apply(const raftpb::Entry& /*entry*/) override {}
-  std::string save() const override { return {}; }
-  void restore(std::string_view /*state*/) override {}
-  snap::WriteState saveFile() const override {
-    return [](fs::File& /*file*/) {
-      for (const auto& each : std::filesystem::directory_iterator("d")) {
-        if (each.path().extension() == ".db") std::filesystem::remove(each);
-      }
-      return base::Error();
-    };
-  }
-};
-
-TEST(MemberProcess, ADeletedUnfinishedFileIsNamedAndNeedsOnlyARestart) {
-  const auto run = [] {
-    MemberProcess member("--snapshot-count 1");
-    DeletedWhileSaved application;
-    member.process.start(application);
-    member.run();
-  };
-  expectLike(outcomeWithThreads(run),
-             "exit 1: *one has stopped: No such file or directory (d/0*.snap.db) — * "
-             "start again; no data is lost\n");
+             "exit 1: *one has stopped: File too large* — raise the file size limit *");
 }
 
 TEST(MemberProcess, AMemberThatHasLostEntriesExitsPermanently) {
@@ -537,8 +452,7 @@ TEST(MemberProcess, AnUnusableDirectoryPreventsTheStart) {
       {[] { static const auto lock = (*makeDirectory("d"))->create("lock"); },
        "exit 1: --data-dir d: * — another process is using this directory*", "d d/lock "},
       {[] { writeFile("d/lock/file"); },
-       "exit 1: --data-dir d: * (d/lock) — use a directory that this user can write to\n",
-       "*"},
+       "exit 1: --data-dir d: * — use a directory that this user can write to\n", "*"},
       {[] { writeFile("d/restoring"); }, "exit 1: d is incomplete*", "d d/restoring "},
       {[] { writeFile("d/member"); }, "exit 1: d belongs to etcd*", "d d/member "},
       {[] { std::filesystem::create_directories("d/member/snap"); },

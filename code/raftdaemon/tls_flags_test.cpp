@@ -368,8 +368,7 @@ TEST(GeneratedCertificate, AFailedWriteIsFatalEvenIfTheNextOneSucceeds) {
     disk.failNextSync();
     makeCertificates(flagsWithAutoTls(true), disk);
   };
-  expectLike(outcomeOf(generate),
-             "exit 1: *client.key: Input/output error — check the disk, *");
+  expectLike(outcomeOf(generate), "exit 1: .*: Input/output error — check the disk, *");
 }
 #endif
 

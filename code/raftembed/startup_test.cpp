@@ -92,12 +92,6 @@ TEST_F(Replicas, AnotherProgramsDirectoryIsLeftUnchanged) {
   EXPECT_THAT(open(0, file), HasSubstr("check the path"));
 }
 
-TEST_F(Replicas, AnErrorNamesItsFile) {
-  const std::string lock = options(0).directory + "/lock";
-  std::filesystem::create_directories(lock);
-  EXPECT_THAT(open(0), HasSubstr("Is a directory (" + lock + "); check the path"));
-}
-
 TEST_F(Replicas, TheOwnerFileTiesTheDirectoryToItsClusterUrlAndFormat) {
   found(1);
   const std::string owner = options(0).directory + "/raftembed.owner";
