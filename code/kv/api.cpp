@@ -172,7 +172,7 @@ bool isSerializable(const HttpRequest& request) {
 }  // namespace
 
 raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
-                                   Store& store, std::function<bool()> isDataDeleted) {
+                                   Store& store) {
   const Pool pool = std::make_shared<raftnet::WorkerPool>();
   const auto metrics = [flags, &store] { return metricsOf(flags, store); };
   const auto others = raftdaemon::newMemberApi(
@@ -198,9 +198,6 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
     if (!isRead && request.method != "PUT" && request.method != "DELETE") {
       return call.answer(raftnet::notFound());
     }
-    if (!isRead && isDataDeleted()) {
-      return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
-    }
     if (auto refusal = quotaError(call, flags, store)) return call.answer(*refusal);
     const auto& read = isSerializable(request) ? local : readers;
     (isRead ? read : writers)->add(std::move(call));
@@ -210,6 +207,18 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
 raftnet::HttpServer::Handle newApi(const std::string& name, server::Server& server,
                                    Store& store) {
   return newApi(Flags{.name = name}, server, store);
+}
+
+raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
+                                   Store& store, std::function<bool()> isDataDeleted) {
+  return [isDataDeleted, api = newApi(flags, server, store)](HttpCall call) {
+    const HttpRequest& request = call.request();
+    const bool isWrite = request.method == "PUT" || request.method == "DELETE";
+    if (isWrite && request.path.starts_with(kKeys) && isDataDeleted()) {
+      return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
+    }
+    api(std::move(call));
+  };
 }
 
 }  // namespace kv
