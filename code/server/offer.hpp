@@ -37,7 +37,8 @@ inline Error offerBriefly(const csp::Context& ctx, Server& server,
   cancel();
   const bool isWithdrawn =
       error == base::Errc::DeadlineExceeded || error == base::Errc::Canceled;
-  return isWithdrawn && !ctx.err() ? base::Errc::ProposalWithdrawn : error;
+  if (!isWithdrawn) return error;
+  return ctx.err() ? ctx.err() : base::Errc::ProposalWithdrawn;
 }
 
 /// Like proposeAndWait, but for an entry with the writes of clients. Before each offer,
@@ -65,6 +66,7 @@ Result<T> offerAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& wai
 
 /// A context for a proposal that serves one client and shares no batch, such as a
 /// membership change. It ends with its parent, or with Canceled when the client leaves.
+/// A proposal that the event loop has taken by then may still be applied.
 class ClientContext {
  public:
   /// The timer thread calls `hasLeft` every 5 ms until this object is destroyed, so the

@@ -40,8 +40,12 @@ bool waitUntil(const Service& service, grpc::Call& call,
   return true;
 }
 
+// A new time of arrival would hide from hasLeft() that the call has seen an outage.
 void restartTimeoutIfLed(const Service& service, grpc::Call& call) {
-  if (service.server.lead() != raft::kNone) call.restartTimeout();
+  const server::Server& server = service.server;
+  const bool hasSeenOutage = server.hasLackedLeaderSince(call.request().came);
+  if (server.lead() == raft::kNone || (hasSeenOutage && call.hasHungUp())) return;
+  call.restartTimeout();
 }
 
 std::shared_ptr<apply::ResponseBudget> buildOrReject(const Service& service,

@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "etcdserver/rpc/inner_call.hpp"
+#include "etcdserver/rpc/responses.hpp"
 #include "etcdserver/testing/raw_http_test.hpp"
 #include "etcdserver/testing/recorded_call_test.hpp"
 #include "etcdserverpb/cluster.hpp"
@@ -110,6 +111,19 @@ TEST(DepartedClient, AJsonClientLosesItsWriteWithinTheFirstSecond) {
   EXPECT_TRUE(member.hasPending(1));
   ::shutdown(client.socket.get(), SHUT_WR);
   EXPECT_EQ(member.electAndCountRequests(), 0);
+}
+
+TEST(DepartedClient, StaysDepartedIfItsCallGetsANewTimeoutAfterTheOutage) {
+  WritingMember member;
+  member.etcds.depose();
+  const RecordingPtr client = recordingOf();
+  member.etcds.elect(1);
+  RecordedCall call(client);
+  for (const bool hasLeft : {true, false}) {
+    client->hasLeft = hasLeft;
+    restartTimeoutIfLed({member.flags, member.server, member.etcds.store(1)}, call);
+    EXPECT_EQ(client->timeoutRestarts.load(), hasLeft ? 0 : 1);
+  }
 }
 
 // Starts an outage, and occupies the proposer thread or all four workers. The next writes
