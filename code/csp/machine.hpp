@@ -23,9 +23,6 @@
 
 #include "base/random.hpp"
 #endif
-#if STAGE >= API
-#include "csp/poll_policy.hpp"
-#endif
 
 namespace csp {
 
@@ -76,8 +73,8 @@ T& theOnly() {
 #endif
 #if STAGE >= API
 
-/// One sleep of one thread on a POSIX semaphore. With Atomic::wait, every thread would
-/// first spin and then yield four times.
+/// One sleep of one thread on a POSIX semaphore. The sleep starts at once, whereas
+/// Atomic::wait first spins and then yields four times.
 class SemaphoreSleep {
  public:
   /// Makes all later sleeps of the process use a semaphore. That saves CPU time where
@@ -94,7 +91,6 @@ class SemaphoreSleep {
 
   /// Blocks until wake() has been called.
   void sleep() const {
-    if (poll()) return;
     while (sem_wait(&semaphore_) != 0) {  // interrupted by a signal
     }
   }
@@ -103,22 +99,6 @@ class SemaphoreSleep {
   void wake() { sem_post(&semaphore_); }
 
  private:
-  // Returns whether wake() was called in time. yield() lets other threads use the core.
-  bool poll() const {
-    static constinit PollPolicy policy;
-    const Clock::time_point start = Clock::now();
-    if (!policy.begin(start)) return false;
-    Clock::time_point now = start;
-    bool isAwake = sem_trywait(&semaphore_) == 0;
-    while (!isAwake && now - start < PollPolicy::kMaxPollTime) {
-      yield();
-      isAwake = sem_trywait(&semaphore_) == 0;
-      now = Clock::now();
-    }
-    policy.end(start, now);
-    return isAwake;
-  }
-
   static inline constinit std::atomic<bool> isWanted = false;
 
   mutable sem_t semaphore_;

@@ -23,8 +23,8 @@ OPTIONAL = ("/oracle/", "/on_lmdb_test")
 # lease's first checkpoint is a choice of the book's server, which a student need not copy.
 # Trees that were written before release 1.5.0 recognize their files by the suffix alone, and
 # accept a torn write whose entries overwrite each other. Those from before 1.8.0 neither
-# withdraw a write, nor allow for late ticks, nor poll before they sleep, nor reject writes after
-# their data was deleted, nor name the file of an error.
+# withdraw a write, nor allow for late ticks, nor reject writes after their data was deleted, nor
+# name the file of an error.
 UNGRADED = (
     *OPTIONAL,
     "/printers_test",
@@ -33,7 +33,6 @@ UNGRADED = (
     "/overwritten_tail_test",
     "/withdrawal_test",
     "/late_ticks_test",
-    "/poll_policy_test",
     "/rejected_writes_test",
     "/error_files_test",
 )
