@@ -2,10 +2,13 @@
 
 from __future__ import annotations
 
+import json
+
 from book.checks import player
 from book.checks.outcome import Context, Outcome, broken
 from book.common import process
 from book.common.paths import ROOT
+from book.cpp import probes
 from book.wasm import limits, prompt
 
 
@@ -17,5 +20,6 @@ def check(_: Context) -> Outcome:
         return broken(f"{prompt.DOWNLOAD.name}: {size} bytes exceed the limit of {limits.PROMPT}")
     tests = sorted((prompt.FOLDER / "tests").glob("*.test.mjs"))
     command = ["node", "--no-warnings", "--test", "--test-reporter=tap", *map(str, tests)]
-    env = {"BOOK_SERVER": str(prompt.MODULE)}
+    rows = json.dumps({row.name: row.says for row in probes.table()})
+    env = {"BOOK_SERVER": str(prompt.MODULE), "BOOK_PATH_ROWS": rows}
     return player.judged(process.run(command, cwd=ROOT, env=env, timeout=600))

@@ -13,6 +13,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import ROOT, SCENES
 from book.common.refusal import Refusal
+from book.cpp import probes
 from book.exercises import model
 from book.scenes import drawing
 from book.translation import catalogues
@@ -82,7 +83,8 @@ def interface() -> Iterator[Entry]:
 
 
 def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
-    """Yields the texts of these scenes, of the exercises on these pages, and of the playground."""
+    """Yields the texts of these scenes, of the exercises on these pages, of the playground, and
+    of the prompt's charts."""
     traces = {name: (SCENES / f"{name}.json").read_text("utf-8") for name in scenes}
     found = [
         (text, f"scene {name}") for name, all_ in drawing.texts(traces).items() for text in all_
@@ -97,6 +99,8 @@ def shown(scenes: Iterable[str], pages: Iterable[str]) -> Iterator[Entry]:
         keys = ("title", "goal", "why", "known")
         found += [(bug.get(key, ""), f"a bug to find: {key}") for key in keys]
         found += [(hint, "a bug to find: hint") for hint in bug["hints"]]
+    for row in probes.table():
+        found += [(text, f"the prompt's chart: {row.name}") for text in (row.says, row.differs)]
     for text, note in found:
         if has_words(text):
             yield Entry(text, note, plain=True)

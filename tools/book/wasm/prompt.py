@@ -15,12 +15,11 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
-from book.cpp import cmake
+from book.cpp import cmake, probes
 from book.wasm import archive, compiler, evening, objects, packs
 from book.wasm.objects import Order
-from weave import story
 from weave.locks import exclusive
-from weave.trees import emit
+from weave.trees.history import History
 
 FOLDER = ROOT / "tools" / "site" / "prompt"
 MODULE = BUILD / "play" / "raftetcd.wasm"
@@ -112,9 +111,10 @@ def _licenses() -> str:
 
 
 def _tree() -> dict[str, str]:
-    """Returns the last stage, with the page's own sources and its replacements of headers."""
-    outline = story.load()
-    tree = dict(emit.tree(outline.last, outline))
+    """Returns the last stage, with the probes, the page's own sources and its headers."""
+    history = History()
+    tree = dict(history.tree(history.story.last))
+    tree |= probes.added(tree, history.index(history.story.last), probes.table())
     for path in (FOLDER / "server").rglob("*.*"):
         name = path.relative_to(FOLDER / "server").as_posix().removeprefix("replaced/")
         tree[f"code/{name}"] = path.read_text(encoding="utf-8")

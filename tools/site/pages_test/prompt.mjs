@@ -186,6 +186,48 @@ const TESTS = {
     match(await reader.box.locator("[data-member=a] li").last().textContent(), /<img src=x/);
   },
 
+  async "the keyboard opens a request's chart, and only one chart is open"(visit) {
+    const reader = await opened(visit);
+    const { keyboard } = visit.page;
+    await reader.run("etcdctl put '<b>x</b>' blue");
+    await reader.run("etcdctl get color");
+    await reader.sees("summary", "read current data");
+    const [get, put] = await reader.box.locator(".prompt-paths details").all();
+    match(await put.innerText(), /^put <b>x<\/b> blue Member a committed .* revision 2\.$/);
+    await get.locator("summary").press("Enter");
+    await reader.sees(".path-chart li", "was still the leader");
+    await put.locator("summary").press("Enter");
+    await reader.sees("details[open] .path-chart li", "wrote entry");
+    equal(await reader.box.locator("details[open]").count(), 1);
+    await keyboard.press("Tab");
+    match(await visit.page.evaluate(() => document.activeElement.href), /life-of-a-put\.html#/);
+  },
+
+  async "a chart names the functions only while the blocks In etcd are open"(visit) {
+    const reader = await opened(visit);
+    await reader.run("etcdctl put color blue");
+    await reader.box.locator("summary").click();
+    const names = reader.box.locator(".path-functions a", { hasText: "stepWithWaitOption" });
+    await names.first().waitFor();
+    match(await names.first().getAttribute("href"), /\/source\/.*node/);
+    match(await names.last().getAttribute("href"), /etcd-io\/raft\/.*node\.go/);
+    await visit.page.getByRole("button", { name: "Close all" }).first().click();
+    await names.first().waitFor({ state: "hidden" });
+  },
+
+  async "no path answers an experiment before its prediction"({ page, go }) {
+    await go("docs/try-etcd");
+    const experiment = page.locator("#a-write-that-times-out");
+    await experiment.getByRole("button", { name: OPEN }).click();
+    const reader = readerOf(page, experiment.locator(".prompt"));
+    await reader.run("etcdctl put color blue");
+    await reader.sees(".path-caption", "when you open the answer");
+    ok(await reader.box.locator("summary").isHidden());
+    await experiment.locator("details.question > summary").click();
+    await reader.box.scrollIntoViewIfNeeded();
+    await reader.sees("summary", "committed the request");
+  },
+
   async "Start again brings an empty cluster and the session's first line"(visit) {
     const reader = await opened(visit);
     await reader.press("Run line 1 of");

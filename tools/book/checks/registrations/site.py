@@ -77,7 +77,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
         ),
         long_check(
             "prompt",
-            "raftetcd in WebAssembly is within its size limit, and loses no write under faults",
+            "raftetcd in WebAssembly is small, loses no write, and reports true paths under faults",
             prompt.check,
             (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "package-lock.json"),
             depth=Depth.DEEP,

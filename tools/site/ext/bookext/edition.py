@@ -31,7 +31,17 @@ from book.common.refusal import Refusal
 from book.translation import catalogues, editions, switch
 from book.translation.editions import INTERFACE, SCENES, SCRIPTS, TITLES, Edition
 from book.translation.voice import CatalogueTranslator
-from bookext import build, chinese, etcd_pane, glossary, play, reference, slides, translating
+from bookext import (
+    build,
+    chinese,
+    etcd_pane,
+    glossary,
+    path_rows,
+    play,
+    reference,
+    slides,
+    translating,
+)
 from bookext.titles import title_alone
 from weave.digests import digest_of_files
 from weave.files import GENERATED
@@ -50,6 +60,7 @@ EDITION_FILES = (
     "words.js",
     *glossary.SCRIPTS.values(),
     etcd_pane.NOTES,
+    path_rows.SCRIPT,
 )
 # The copy button's script loads them from the edition's _static.
 ICONS = ("copy-button.svg", "check-solid.svg")

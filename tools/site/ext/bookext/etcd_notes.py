@@ -110,7 +110,7 @@ class Notes:
 
     def __init__(self, app: Sphinx) -> None:
         self._builder, self._stage = app.builder, base.history().story.last
-        self._env, self._table = app.env, table(Path(app.srcdir))
+        self._env, self.table = app.env, table(Path(app.srcdir))
 
     @cached_property
     def _symbols(self) -> defaultdict[tuple[str, bool], list[Symbol]]:
@@ -132,7 +132,7 @@ class Notes:
     def of(self, file: files.File) -> list[dict[str, Any]]:
         """Returns a note for each part that has a section or a counterpart."""
         notes = []
-        for part in parts(file, self._table.get(file.path, {})):
+        for part in parts(file, self.table.get(file.path, {})):
             found = {"section": self._section(part), "ours": self._ours(file.path, part)}
             if any(found.values()):
                 lines = part.lines
@@ -143,11 +143,17 @@ class Notes:
     def _section(self, part: Part) -> dict[str, str] | None:
         if not part.section:
             return None
-        page, _hash, anchor = f"chapters/{part.section}".partition("#")
+        if not (found := self.section(part.section)):
+            raise _error(f"the book has no section {part.section}")
+        return found
+
+    def section(self, name: str) -> dict[str, str] | None:
+        """Returns the address and the title of CHAPTER#ANCHOR, if the book has that section."""
+        page, _hash, anchor = f"chapters/{name}".partition("#")
         chapter = base.chapter_of(page)
         heading = self._env.metadata.get(page, {}).get("headings", {}).get(anchor)
         if not chapter or not heading:
-            raise _error(f"the book has no section {part.section}")
+            return None
         if anchor == "how-etcd-does-it":  # every chapter has this heading, so its title says more
             heading = self._env.titles[page].astext()
         number = _("chapter {number}", number=chapter.number)

@@ -14,7 +14,7 @@ from typing import Any
 from sphinx.application import Sphinx
 
 from book.etcd_source import checkouts
-from bookext import entry_pages, etcd_notes, pane
+from bookext import entry_pages, etcd_notes, pane, play
 from weave.errors import WeaveError
 from weave.etcd import files, links, releases
 from weave.files import write_if_changed
@@ -32,7 +32,7 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     body = context.get("body", "")
     # A note's link to our C++ keeps the pane open, so the pages of our source also need it.
     is_needed = page.startswith("source/") or any(url in body for url in PREFIXES.values())
-    if not app.config.weave_etcd_source or not is_needed:
+    if not app.config.weave_etcd_source or not (is_needed or play.has_prompt(body)):
         return
     pane.add_to_page(app, context)
     scripts: dict[str, dict[str, str]] = {

@@ -59,6 +59,11 @@ def place(app: Sphinx) -> None:
         player.install(Path(app.outdir), Path(app.srcdir), exercises=app.config.book_solves)
 
 
+def has_prompt(body: str) -> bool:
+    """Whether a page's HTML has a session of `shell` that the page can play."""
+    return escape('"playable": true') in body
+
+
 def page(app, pagename, templatename, context, doctree):
     if "<raft-scene" in context.get("body", ""):
         app.add_css_file("play/animation/cluster.css")
@@ -66,9 +71,10 @@ def page(app, pagename, templatename, context, doctree):
         app.add_js_file("play/start.js", type="module")
     if " open bugs " in context.get("body", ""):
         app.add_css_file("play/broken/broken.css")
-    if escape('"playable": true') in context.get("body", ""):  # in a session of `shell`
+    if has_prompt(context.get("body", "")):
         app.add_css_file("play/animation/cluster.css")
         app.add_css_file("play/prompt/view/prompt.css")
+        app.add_css_file("play/prompt/view/paths.css")
         app.add_js_file("play/prompt/view/start.js", type="module")
 
 

@@ -59,7 +59,7 @@ function joined(words) {
   return flags;
 }
 
-function shortened(text) {
+export function shortened(text) {
   const letters = [...text.replace(/\p{Cc}/gu, "\ufffd")];
   if (letters.length > MAX_ENTRY_LETTERS) letters.splice(MAX_ENTRY_LETTERS - 1, Infinity, "…");
   return letters.join("");
@@ -74,6 +74,8 @@ export class Cluster {
   halted = null;
   /** Is called with the name, the status and the last line of a member that exits with an error. */
   onExit = () => {};
+  /** Null, or the Recorder of path/recorder.js that takes the steps of the members. */
+  recorder = null;
 
   #exports;
   #memory;
@@ -88,14 +90,14 @@ export class Cluster {
   #standardError = "";
 
   /** `module` is a WebAssembly.Module or its bytes. */
-  static async load(module, { seed = 1, maxMemoryBytes = MAX_MEMORY_BYTES } = {}) {
-    const cluster = new Cluster();
+  static async load(module, { seed = 1, maxMemoryBytes = MAX_MEMORY_BYTES, recorder = null } = {}) {
+    const cluster = Object.assign(new Cluster(), { recorder });
     const maximum = maxMemoryBytes / PAGE_BYTES;
     cluster.#memory = new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum });
     const loaded = await WebAssembly.instantiate(module, cluster.#imports(maxMemoryBytes));
     cluster.#exports = (loaded.instance ?? loaded).exports;
     cluster.#exports.__wasm_call_ctors();
-    cluster.#exports.setUp(seed, EPOCH);
+    cluster.#exports.setUp(seed, EPOCH, Boolean(recorder));
     return cluster;
   }
 
@@ -126,6 +128,7 @@ export class Cluster {
     this.open(leader, "/maintenance/transfer-leadership", { targetID: `${BigInt(`0x${id}`)}` });
     await waitFor(() => follow(id));
     await this.advance(HEALTH_INTERVAL_MS);
+    if (this.recorder) this.recorder.isStarted = true;
   }
 
   /** Restarts a member, or starts an added member with its value of --initial-cluster. */
@@ -139,6 +142,7 @@ export class Cluster {
   erase(name) {
     if (this.members.get(name)?.isUp) throw new Error(`${name} is running`);
     this.#looks.delete(name);
+    this.recorder?.take({ is: "erase", member: name, at: this.now });
     this.#order("erase", name);
   }
 
@@ -181,10 +185,23 @@ export class Cluster {
     return member.isListening ? last : { ...last, role: "starting", leader: "" };
   }
 
+  /** Returns {snapshot, entries}: the snapshot's index and the entries from the index `first` on,
+   * as a restart would find them on the member's disk. Returns null for a disk without a log. */
+  lookAtDisk(name, first) {
+    this.#order("disk", name, { first });
+    return this.#lastLook;
+  }
+
   /** Opens a call at a path of the JSON gateway, without /v3. `onEnd` gets a Failure or null.
    * Returns {send(request), cancel()}. */
-  open(name, path, request = {}, { token = "", needsLeader = false, onMessage, onEnd } = {}) {
+  open(
+    name,
+    path,
+    request = {},
+    { token = "", needsLeader = false, onMessage, onEnd, story } = {},
+  ) {
     const call = ++this.#lastCall;
+    story?.opened(call, name);
     this.#calls.set(call, { name, onMessage, onEnd });
     this.#order("open", name, { call, path, json: JSON.stringify(request), token, needsLeader });
     return {
@@ -245,6 +262,8 @@ export class Cluster {
 
   #link(name, isCut) {
     if (this.halted || !this.members.has(name)) return;
+    if (this.members.get(name).isCut !== isCut)
+      this.recorder?.take({ is: isCut ? "cut" : "heal", member: name, at: this.now });
     this.members.get(name).isCut = isCut;
     this.#order("link", name, { isCut });
   }
@@ -279,6 +298,7 @@ export class Cluster {
   }
 
   #take(event) {
+    this.recorder?.take(event);
     const member = this.members.get(event.member);
     if (event.is === "look") {
       this.#lastLook = event.look;
@@ -342,7 +362,7 @@ export class Cluster {
     return {
       env: { memory: this.#memory },
       page: {
-        tell: (address, size) => this.#take(JSON.parse(text(address, size))),
+        tell: (address, size, at) => this.#take({ ...JSON.parse(text(address, size)), at }),
         outOfMemory() {
           throw new Halted("memory", `the members need more than ${maxMemoryBytes >> 20} MiB`);
         },

@@ -4,7 +4,9 @@
 #include "etcdserver/ports.hpp"
 #include "etcdserverpb/names.hpp"
 #include "machine.hpp"
+#include "probe.hpp"
 #include "raft/confchange/entry.hpp"
+#include "snap/disk_storage.hpp"
 
 namespace page {
 namespace {
@@ -132,7 +134,27 @@ const char* roleOf(const server::Server& server, raft::StateType state) {
   return server.isLearner() ? "learner" : "follower";
 }
 
+nlohmann::json jsonOf(const raftpb::Entry& entry) {
+  return {{"index", entry.index}, {"term", entry.term}, {"text", describeEntry(entry)}};
+}
+
 }  // namespace
+
+std::string wordsOf(const raftpb::Entry& entry) {
+  return describeEntry(entry);
+}
+
+nlohmann::json lookAtDisk(const fs::MemoryDisk& disk, std::uint64_t first) {
+  base::Random random(0);  // not the simulation's, whose run must stay the same
+  fs::MemoryDisk copy = disk.powerCut(random);
+  snap::Found found;
+  if (!snap::DiskStorage::open(copy, found, kSegmentBytes)) return nullptr;
+  auto entries = nlohmann::json::array();
+  for (const auto& entry : found.entries) {
+    if (entry.index >= first) entries.push_back(jsonOf(entry));
+  }
+  return {{"snapshot", found.snapshot.metadata.index}, {"entries", entries}};
+}
 
 nlohmann::json look(const etcdserver::Ports& port) {
   const server::Server& server = port.service.server;
@@ -143,10 +165,7 @@ nlohmann::json look(const etcdserver::Ports& port) {
       std::max(log.firstIndex(), end - std::min(end, kShownEntries));
   auto shown = nlohmann::json::array();
   if (const auto entries = log.entries(first, end, raft::kNoLimit)) {
-    for (const auto& entry : *entries) {
-      shown.push_back(
-          {{"index", entry.index}, {"term", entry.term}, {"text", describeEntry(entry)}});
-    }
+    for (const auto& entry : *entries) shown.push_back(jsonOf(entry));
   }
   const raft::NodeId leader = status.softState.lead;
   return {{"role", roleOf(server, status.softState.raftState)},

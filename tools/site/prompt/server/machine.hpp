@@ -12,6 +12,8 @@ class Ports;
 
 namespace page {
 
+inline constexpr std::uint64_t kSegmentBytes = 256U << 10U;  ///< The disk is in memory.
+
 struct Machine;
 
 /// One run of raftetcd. It is never freed, because connections may still refer to it.
@@ -49,6 +51,12 @@ void networkChanged();
 
 /// Returns the member's role, its counters and the end of its log.
 nlohmann::json look(const etcdserver::Ports& port);
+
+/// Returns the entries from the index `first` on that a restart would find on `disk`.
+nlohmann::json lookAtDisk(const fs::MemoryDisk& disk, std::uint64_t first);
+
+/// Sends `event` to js/cluster.js, and lets the members run on.
+void tellQuietly(const nlohmann::json& event);
 
 /// Sends `event` to js/cluster.js, and makes the scheduler return to it.
 void tell(const nlohmann::json& event);

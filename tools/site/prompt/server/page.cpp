@@ -3,10 +3,11 @@
 
 #include "etcdserver/ports.hpp"
 #include "machine.hpp"
+#include "probe.hpp"
 
 #define EXPORT(name) __attribute__((export_name(name)))
 #define IMPORT(name) __attribute__((import_module("page"), import_name(name)))
-IMPORT("tell") void tellPage(const char* json, std::size_t size);
+IMPORT("tell") void tellPage(const char* json, std::size_t size, double now);
 IMPORT("outOfMemory") void tellOutOfMemory();
 
 namespace page {
@@ -46,6 +47,8 @@ void carryOut(const nlohmann::json& order) {
   if (what == "link") {
     machine.isCut = order["isCut"];
     networkChanged();
+  } else if (what == "disk") {
+    tellQuietly({{"is", "look"}, {"look", lookAtDisk(machine.disk, order["first"])}});
   } else if (process == nullptr) {
     if (what == "erase") machine.disk = {};
     if (what == "start") startProcess(machine, order["arguments"]);
@@ -63,15 +66,20 @@ void carryOut(const nlohmann::json& order) {
 
 }  // namespace
 
-void tell(const nlohmann::json& event) {
+void tellQuietly(const nlohmann::json& event) {
   const std::string json =
       event.dump(-1, ' ', false, nlohmann::json::error_handler_t::replace);
-  tellPage(json.data(), json.size());
+  tellPage(json.data(), json.size(), Milliseconds(fiber::now() - fiber::kOrigin).count());
+}
+
+void tell(const nlohmann::json& event) {
+  tellQuietly(event);
   hasEvents = true;
 }
 
 /// Seeds the simulation, and sets the wall clock to `epoch`, in milliseconds.
-EXPORT("setUp") void setUp(std::uint32_t seed, double epoch) {
+EXPORT("setUp") void setUp(std::uint32_t seed, double epoch, bool records) {
+  isRecording = records;
   fiber::random() = base::Random(seed);
   wallClockAtOrigin = std::chrono::milliseconds(static_cast<std::int64_t>(epoch));
 }

@@ -3,6 +3,7 @@
 
 #include "etcdserver/gateway/json_routes.hpp"
 #include "machine.hpp"
+#include "probe.hpp"
 
 namespace etcdserver {
 namespace {
@@ -20,8 +21,13 @@ class Ports::PageCall final : public grpc::Call {
   PageCall(Ports& port, int id, const JsonRoute& route, grpc::Request request)
       : port_(port), id_(id), route_(route), request_(std::move(request)) {
     port_.calls_[id_] = this;
+    page::callIds[this] = id_;
   }
-  ~PageCall() override { end({grpc::Code::Unavailable, "the server dropped the call"}); }
+  ~PageCall() override {
+    end({grpc::Code::Unavailable, "the server dropped the call"});
+    page::callIds.erase(this);
+    page::tellQuietly({{"is", "released"}, {"call", id_}});
+  }
 
   void add(std::string_view json) {
     auto message = takeRequest(route_, json);

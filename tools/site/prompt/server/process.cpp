@@ -100,8 +100,8 @@ Flags parseFlags(int argc, char** argv, Flags flags) {
   flags.dataDir = flags.name + ".raftetcd";
   flags.advertisePeerUrl = flags.listenPeerUrl;
   flags.advertiseClientUrl = flags.listenClientUrl;
-  flags.limits.segmentSize = 256U << 10U;  // the disk is in memory
-  flags.auth.bcryptCost = 4;               // the lowest, because hashing blocks the page
+  flags.limits.segmentSize = page::kSegmentBytes;
+  flags.auth.bcryptCost = 4;  // the lowest, because hashing blocks the page
   return flags;
 }
 

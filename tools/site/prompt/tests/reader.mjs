@@ -9,10 +9,10 @@ export class Reader {
   /** Everything that the shell has shown since the last `run`. */
   events = [];
 
-  static async boot(session) {
+  static async boot(session, options) {
     compiled ??= await WebAssembly.compile(readFileSync(process.env.BOOK_SERVER));
     const reader = new Reader();
-    reader.cluster = await Cluster.load(compiled);
+    reader.cluster = await Cluster.load(compiled, options);
     reader.shell = new Shell(reader.cluster, { onOutput: (event) => reader.events.push(event) });
     await reader.shell.boot(session);
     return reader;

@@ -38,6 +38,7 @@
   });
 
   function labelSwitches() {
+    document.documentElement.classList.toggle("in-etcd-open", areOpen);
     for (const box of all(".in-etcd-switch input")) box.checked = areOpen;
     for (const button of all(".in-etcd-all button")) {
       button.textContent = areOpen ? _("Close all") : _("Open all");

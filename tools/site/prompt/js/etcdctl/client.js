@@ -118,12 +118,14 @@ export class Client {
    * the call. The call ends when `onMessage` returns a value, which is then the result.
    */
   async stream(context, path, { onOpen, onMessage, needsLeader = false }) {
+    const story = this.process.cluster.recorder?.begin(this.process, path, context);
     const member = await this.#nextMember(context);
     let call;
     const outcome = new Promise((resolve, reject) => {
       const options = {
         token: this.#token,
         needsLeader,
+        story,
         onMessage(message) {
           try {
             const result = onMessage(fromGateway(message));

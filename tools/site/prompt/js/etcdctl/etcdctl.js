@@ -57,6 +57,7 @@ async function run(words, process) {
     return error.status;
   }
   if (parsed.flags.help || !command.run) return showUsage(process, found);
+  process.command = [...path, ...parsed.args]; // for the stories of its calls
   return command.run(new Command(process, found, parsed));
 }
 

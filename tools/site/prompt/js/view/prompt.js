@@ -3,10 +3,12 @@ import { _, joinSentences, listed, ngettext } from "../../../../drawing/language
 import { button, make } from "../../../play/js/dom.js";
 import { keep } from "../../../play/js/offline.js";
 import { Cluster, MAX_MEMORY_BYTES, clientUrl } from "../cluster.js";
+import { Recorder } from "../path/recorder.js";
 import { Shell } from "../shell/shell.js";
 import { Clock } from "./clock.js";
 import { Console } from "./console.js";
 import { Members, legend } from "./members.js";
+import { Paths } from "./paths.js";
 import { INTERRUPT, Steps } from "./steps.js";
 
 const SKIP = { seconds: 10 };
@@ -42,6 +44,7 @@ export class Prompt {
     this.console = new Console(type, keys);
     this.steps = new Steps(session, blocks, { onLine: type, onPrinted });
     this.cards = make("div");
+    this.paths = new Paths();
     this.caption = make("span", { role: "status" });
     this.useOther = button("", () => this.#typeCommand(this.#toOther), { class: "prompt-link" });
     this.alert = make("div", { class: "prompt-alert", role: "alert" });
@@ -63,6 +66,7 @@ export class Prompt {
       make("p", { class: "prompt-caption" }, this.caption, " ", this.useOther),
       ...[this.cards, this.alert, this.console.element, this.steps.element],
       make("div", { class: "cluster-bar" }, ...bar),
+      this.paths.element,
       make("div", { class: "cluster-foot" }, legend(), make("p", {}, statement)),
     );
     this.element.addEventListener("keydown", ({ ctrlKey, key, target }) => {
@@ -83,7 +87,7 @@ export class Prompt {
     this.isStarting = true;
     this.#use(null);
     try {
-      const cluster = await Cluster.load(this.module);
+      const cluster = await Cluster.load(this.module, { recorder: new Recorder() });
       const shell = new Shell(cluster, {
         onOutput: (line) => shell === this.#shell && this.#print(line),
         onChange: () => shell === this.#shell && this.#drawShell(),
@@ -178,6 +182,7 @@ export class Prompt {
       return { name, isCut, isRemoved: this.#shell.removedIds.has(look.id), ...look };
     });
     this.members.draw(looks);
+    this.paths.draw(cluster.recorder, this.steps.isPredicting);
     this.element.style.setProperty("--nodes", looks.length);
     const seconds = Math.floor((cluster.now - this.startedAt) / 1000);
     setText(this.time, _("{seconds} s", { seconds }));

@@ -17,10 +17,12 @@ const stepsOf = ({ commands }) =>
 export class Steps {
   #steps;
   #next = 0;
+  #answer; // the first block that is in the answer to a question
 
   /** `onLine(text)` types a line, and `onPrinted(text)` a command that was tapped in `blocks`. */
   constructor(session, blocks, { onLine, onPrinted }) {
     this.#steps = stepsOf(session);
+    this.#answer = blocks.find((block) => block.closest("details.question"));
     this.label = make("span");
     this.line = make("code");
     const onClick = () => this.isDue && onLine(this.#steps[this.#next].text);
@@ -40,6 +42,13 @@ export class Steps {
       printed.addEventListener("click", () => String(getSelection()) || run());
       printed.classList.add("is-runnable");
     }
+  }
+
+  /** Whether the reader has neither opened the session's answer nor run a line of it. */
+  get isPredicting() {
+    if (!this.#answer || this.#answer.closest("details.question").open) return false;
+    const first = Number(this.#answer.querySelector(".b-typed").dataset.command);
+    return this.#steps[this.#next]?.command <= first;
   }
 
   rewind() {
