@@ -68,7 +68,7 @@ class RaftCategory final : public std::error_category {
 #endif
 #if STAGE >= API
       case Errc::ProposalRejected:
-        return "raft proposal dropped";
+        return "the proposal was rejected by this member's Raft";
       case Errc::ProposalWithdrawn:
         return "the proposal was withdrawn before it reached Raft";
 #endif

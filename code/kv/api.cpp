@@ -116,8 +116,9 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
   };
   const auto applied = server::offerAndWait(ctx, server, store.applied, together.id,
                                             isWanted, currentEntry);
-  const bool isFull = applied.error() == std::errc::no_buffer_space;
-  return isFull ? Error(base::Errc::ProposalRejected) : applied;
+  const bool isRejected = applied.error() == std::errc::no_buffer_space ||
+                          applied.error() == base::Errc::ProposalRejected;
+  return isRejected ? Error(base::Errc::ProposalDropped) : applied;  // the API's text
 }
 
 #endif

@@ -87,7 +87,8 @@ grpc::Status statusOf(base::Error why) {
   if (why.category() == notFound.category()) {
     return {Code::FailedPrecondition, "etcdserver: " + why.message()};
   }
-  if (why == base::Errc::ProposalRejected) return {Code::Unknown, why.message()};
+  if (why == base::Errc::ProposalRejected)
+    return {Code::Unknown, "raft proposal dropped"};
   if (why == base::Errc::Canceled) return {Code::Canceled, why.message()};
   if (why == base::Errc::DeadlineExceeded) {
     return {Code::Unavailable, "etcdserver: request timed out"};
