@@ -83,7 +83,7 @@ function isLost(scene, { index, term }) {
 
 function isCommitted(scene, { leader, index, count, voters }) {
   const { truth, call } = scene;
-  if (index > truth.commit) truth.trustLastWordOf(leader, index);
+  if (!truth.committed.has(index)) truth.trustLastWordOf(leader, index);
   const entry = truth.committed.get(index);
   ok(isOwn(entry, call), `entry ${index} is ${JSON.stringify(entry)}`);
   ok(truth.hasLed(leader, entry), `${leader} has not led since`);

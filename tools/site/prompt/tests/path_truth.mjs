@@ -38,6 +38,8 @@ export class Truth {
   callOf = new Map();
   /** The times of all crashes, stops, starts, cuts and heals. */
   faults = [];
+  /** The members that have had SIGTERM. They still run for a while, but allow no look. */
+  stopping = new Set();
   commit = 0;
 
   constructor(cluster) {
@@ -65,6 +67,8 @@ export class Truth {
       const inject = cluster[fault].bind(cluster);
       cluster[fault] = (...given) => {
         this.faults.push(cluster.now);
+        if (fault === "stop") this.stopping.add(given[0]);
+        if (fault === "start") this.stopping.delete(given[0]);
         inject(...given);
       };
     }
@@ -118,7 +122,7 @@ export class Truth {
    * entry, and lookAtMembers fails if another entry is ever committed in its place. */
   trustLastWordOf(leader, index) {
     assert.ok(
-      !this.cluster.members.get(leader).isListening,
+      this.stopping.has(leader) || !this.cluster.members.get(leader).isListening,
       `${leader} has not committed ${index}`,
     );
     const entries = this.disks[leader].entries.filter((entry) => entry.index <= index);
