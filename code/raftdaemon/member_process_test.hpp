@@ -11,8 +11,8 @@
 
 namespace raftdaemon::test {
 
-// The process of the member "one". It has the directory "d", and a unix socket each for
-// its peers and its clients.
+// The process of the member "one", with the directory "d" and the sockets "one" and
+// "api".
 struct MemberProcess {
   explicit MemberProcess(const std::string& flags = "")
       : line(

@@ -62,7 +62,7 @@ def check(history: History) -> Iterator[WeaveError]:
 
 def extract(file: str, text: str) -> Iterator[list[str]]:
     """Yields each message of a file as the list of its constant parts."""
-    if file.endswith("_test.cpp"):
+    if file.endswith(("_test.cpp", "_test.hpp")):
         return
     for pattern, before in LOCATIONS:
         if fnmatch(file, pattern):
