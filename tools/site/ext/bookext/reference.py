@@ -33,7 +33,7 @@ from weave.digests import digest
 from weave.files import GENERATED, ascii_temp_dir, write_if_changed
 
 logger = logging.getLogger(__name__)
-FORMAT = "7"
+FORMAT = "8"
 INTROS = "docs/reference/api-intros"
 
 REDIRECT = """<!doctype html>
@@ -178,10 +178,12 @@ def _run(work):
 
 
 def simplify(path):
-    """Takes out initialisers that Sphinx cannot parse as C++ (lambdas); the declaration stays.
-    Also removes the graphs, which no page shows and Breathe parses slowly."""
+    """Takes out initialisers that Sphinx cannot parse as C++ (lambdas, and strings in several
+    parts); the declaration stays. Also removes the graphs, which no page shows and Breathe parses
+    slowly."""
     text = path.read_text(encoding="utf-8")
     mended = re.sub(r"<initializer>=?\s*\[.*?</initializer>", "", text, flags=re.S)
+    mended = re.sub(r"<initializer>[^<]*&quot;\s+&quot;[^<]*</initializer>", "", mended)
     mended = re.sub(r"<(\w+graph)>.*?</\1>", "", mended, flags=re.S)
     if mended != text:
         path.write_text(mended, encoding="utf-8")
