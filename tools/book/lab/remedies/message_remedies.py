@@ -416,8 +416,12 @@ def deleted_data(sandbox: Sandbox, program: str) -> None:
 def deleted_data_of_a_majority(sandbox: Sandbox, program: str) -> None:
     """Two members lose their directory and their files, and keep replicating the third's writes."""
     intact, *both = sandbox.filled(program, "--snapshot-count", "5", size=3)
+    for member in both:
+        member.send(signal.SIGSTOP)  # it may still be creating and purging snapshots
     shutil.rmtree(both[0].folder)
     replacing.empty(both[1].folder)
+    for member in both:
+        member.send(signal.SIGCONT)
     errors = [_await_deletion_errors(member, 1)[0] for member in both]
     for _ in range(70):  # more than a segment, and several snapshots
         put(intact, "filler", "x" * 1_000_000)
