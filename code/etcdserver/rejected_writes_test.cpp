@@ -4,7 +4,7 @@
 #include "etcdserver/testing/solo_member_test.hpp"
 #include "etcdserver/v3_server.hpp"
 #include "etcdserverpb/maintenance.hpp"
-#include "raftdaemon/deleted_data.hpp"
+#include "raftdaemon/admin_api.hpp"
 
 namespace etcdserver {
 namespace {

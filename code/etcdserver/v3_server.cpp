@@ -17,7 +17,7 @@
 #include "etcdserver/rpc/client_writes.hpp"
 #include "etcdserver/rpc/responses.hpp"
 #include "etcdserverpb/maintenance.hpp"
-#include "raftdaemon/deleted_data.hpp"
+#include "raftdaemon/admin_api.hpp"
 
 namespace etcdserver {
 

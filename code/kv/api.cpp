@@ -14,7 +14,6 @@
 #include "kv/state_api.hpp"
 #include "kv/store_metrics.hpp"
 #include "raftdaemon/admin_api.hpp"
-#include "raftdaemon/deleted_data.hpp"
 #if STAGE >= API
 #include "raftdaemon/departure.hpp"
 #endif

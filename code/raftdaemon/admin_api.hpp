@@ -24,6 +24,11 @@
 
 namespace raftdaemon {
 
+/// The error text for a write that is rejected because the member's data is deleted.
+inline constexpr const char* kDataDeleted =
+    "this member rejects writes, because its data on the disk has been deleted or "
+    "replaced; do not stop the member, and follow the error in its log";
+
 /// What a program adds to the responses of the administrative routes.
 struct ApplicationInfo {
   /// Lines that describe the program's own routes. GET / prints them first.

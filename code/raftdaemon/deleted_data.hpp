@@ -24,11 +24,6 @@
 
 namespace raftdaemon {
 
-/// The error text for a write that is rejected while WatchedDirectory::isDataDeleted().
-inline constexpr const char* kDataDeleted =
-    "this member rejects writes, because its data on the disk has been deleted or "
-    "replaced; do not stop the member, and follow the error in its log";
-
 /// A data directory that remembers which files the member has stored in it. If another
 /// program deletes the member's log or the whole directory, this class logs the deletion,
 /// and the member can still start segments, save snapshots and purge old files. A file
