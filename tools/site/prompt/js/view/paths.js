@@ -26,7 +26,7 @@ class Fold {
     // The rows of a growing chart are replaced, so the focus moves to the link in the same place.
     const focused = [...body.querySelectorAll("a")].indexOf(document.activeElement);
     const none = _(
-      "It records put, get, del, txn, compaction, lease grant and revoke, lock, watch, and changes of the members.",
+      "It records put, get, del, txn, compaction, lease grant and revoke, lock, watch, and membership changes.",
     );
     body.replaceChildren(...(story.isTraced ? chartOf(story) : [make("p", {}, none)]));
     body.querySelectorAll("a")[focused]?.focus({ preventScroll: true });
