@@ -34,7 +34,7 @@ enum class Errc {
   NoPasswordUser,        ///< The user has no password, or the new one is unusable.
   NoPasswordHash,        ///< An entry has a plain password, and Hooks cannot hash it.
 #if STAGE >= JOIN_ETCD
-  RevisionBehind,  ///< No function returns it; it remains for existing callers.
+  RevisionBehind,  ///< Unused, but functions in readers' older trees may name it.
 #endif
 };
 

@@ -57,7 +57,7 @@ struct Memory : Scheduling {
   server::Cluster cluster{2};  ///< Two learners can outnumber the voters that answer.
   Store store;
   server::State state;
-  server::Reads reads;  ///< Kept for compatibility; the driver holds the pending reads.
+  server::Reads reads;  ///< Unused, but functions in readers' older trees may name it.
   std::optional<server::Member> member = {};
   std::unique_ptr<server::Driver> driver = {};
   std::vector<ClientWrite> writes = {};

@@ -64,8 +64,8 @@ class EtcdRules {
   /// three such messages in a row are dropped.
   bool prepareFor(const raftpb::Message& m);
 
-  /// Does nothing and returns true. It exists so that programs written for release 1.1.0
-  /// still compile.
+  /// Does nothing and returns true. A reader's tree that was started with release 1.1.0
+  /// may call it from a function that the reader wrote.
   bool holdBack(raftpb::Message&, raft::Index) { return true; }
 
   /// Records a response to `/version`. If a peer may be an etcd and no release is known,
