@@ -18,7 +18,7 @@ struct Change {
   std::string value = {};
 };
 
-// The writes of diagrams/stories/mvcc.cpp.
+// The writes of examples/mvcc.cpp.
 const std::vector<Change> kChanges = {{"colour", "blue"}, {"size", "small"},
                                       {"colour", "red"},  {"size", "large"},
                                       {"colour"},         {"size", "huge"}};

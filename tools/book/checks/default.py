@@ -123,7 +123,7 @@ def _other_checks(story: Story) -> list[Check]:
             "state-pictures",
             "the committed Graphviz diagrams match their sources",
             state_pictures.check,
-            WEAVE + ("diagrams", "locale", "chapters", "docs", "index.rst"),
+            WEAVE + ("diagrams", "examples", "locale", "chapters", "docs", "index.rst"),
             tools="catalogues",
         ),
         _test(

@@ -22,6 +22,7 @@ BOOK = (
     "code",
     "diagrams",
     "docs",
+    "examples",
     "exercises",
     "tools",
     "conf.py",

@@ -136,7 +136,7 @@ class Linter:
         )
 
 
-CPP = ("code", "diagrams", "exercises", "tools")
+CPP = ("code", "diagrams", "examples", "exercises", "tools")
 PYTHON = ("conf.py", "tools")
 SCRIPTS = ("eslint.config.mjs", "tools")
 RUFF_PACKAGE = "@astral-sh/ruff-wasm-nodejs"

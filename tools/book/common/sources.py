@@ -10,7 +10,7 @@ from book.common.paths import ROOT
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 
-SOURCES = ("chapters", "code", "diagrams", "docs", "exercises", "locale", "tools")
+SOURCES = ("chapters", "code", "diagrams", "docs", "examples", "exercises", "locale", "tools")
 TOP = (
     "conf.py",
     "index.rst",

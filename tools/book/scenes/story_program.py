@@ -1,6 +1,6 @@
 """Builds a chapter's story against a copy of a stage, and runs its tests.
 
-The copy reports its values at each `Line` that the story declares (diagrams/stories/story.hpp). It
+The copy reports its values at each `Line` that the story declares (examples/story.hpp). It
 also contains every attempt beside the real body, so one build serves all of them.
 """
 

@@ -35,6 +35,7 @@ PAUSE_SECONDS = 3.0  # without an edit, before a full build starts
 LATER_PAGES = (f"{GENERATED}/", "source/", "slides/")  # missing from a text-only build
 PLAYER_SOURCES = (
     *("tools/site/play/", "tools/site/prompt/js/", "tools/drawing/", "tools/judge/", "diagrams/"),
+    "examples/",
 )
 
 

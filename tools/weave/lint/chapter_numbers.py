@@ -19,6 +19,7 @@ SEARCHED = (
     "chapters",
     "code",
     "diagrams",
+    "examples",
     "docs",
     "exercises",
     "tools",

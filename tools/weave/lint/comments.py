@@ -13,7 +13,7 @@ from weave.errors import WeaveError
 from weave.lint import readable
 
 OLD_FILES = "tools/weave/lint/old_files.txt"
-FOLDERS = ("code", "diagrams", "docs", "exercises", "tools")
+FOLDERS = ("code", "diagrams", "docs", "examples", "exercises", "tools")
 VENDORED = "tools/site/static/vendor/"
 
 # Each pattern matches the comments of one language, and also its literals, so that a comment

@@ -24,7 +24,8 @@ OTHERS = "tools/weave/lint/other_names.txt"
 WORD = re.compile(r"(?<![\w$*])[A-Za-z]\w*(?!\w*\*)")
 ETCD_TEST = re.compile(r"Test[A-Z]")
 LOOKS_LIKE_IDENTIFIER = re.compile(r"[a-z\d][A-Z]|_\w|\w_$")
-SEARCHED = ("code", "diagrams", "exercises", "docs", "tools")  # pages may name these folders' files
+# Pages may name the files of these folders.
+SEARCHED = ("code", "diagrams", "examples", "exercises", "docs", "tools")
 PAGES = (
     "index.rst",
     "chapters/*.rst",
@@ -92,7 +93,7 @@ def our_names(root: Path, story: Story) -> set[str]:
                 found |= set(WORD.findall(path.name)) | {path.stem.removesuffix("_main")}
                 if path.suffix in (".cpp", ".hpp"):
                     found |= _in_code(path.read_text(encoding="utf-8"))
-                elif path.name == "exercise.toml" or path.match("stories/*.toml"):
+                elif path.name == "exercise.toml" or path.match("examples/*.toml"):
                     found |= set(WORD.findall(path.read_text(encoding="utf-8")))
     return found
 

@@ -10,7 +10,7 @@ from typing import Any
 
 from weave.errors import WeaveError, did_you_mean
 
-FOLDER = "diagrams/stories"
+FOLDER = "examples"
 REWRITE = "run ./book test --only story-{slug} --rewrite"
 HARMFUL_RUN = re.compile(r"^TEST(?:_F)?\(Example, (\w+)\) \{ +// shows harm$", re.MULTILINE)
 

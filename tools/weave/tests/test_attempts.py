@@ -82,7 +82,7 @@ GROWING_PAGE = """
 def page(tree, conf="", tables=ATTEMPTS, text=PAGE):
     tree.write(attempts.file_of("first"), tables)
     outputs = {"one.forget": {"lines": ["add <b>", "count 0"]}, "one.count": {"lines": ["count 1"]}}
-    tree.write("diagrams/stories/first.json", json.dumps({"outputs": outputs}))
+    tree.write("examples/first.json", json.dumps({"outputs": outputs}))
     tree.write("chapters/first.rst", tree.read("chapters/first.rst") + text)
     done = build(tree, conf=conf)
     assert done.returncode == 0, done.stderr
@@ -120,7 +120,7 @@ def test_a_version_has_its_own_label_and_output_and_no_number(tree):
 
 
 def test_the_note_about_a_tree_is_not_below_a_run_that_shows_harm(tree):
-    tree.write("diagrams/stories/first.cpp", "TEST(Example, One) {  // shows harm\n}\n")
+    tree.write("examples/first.cpp", "TEST(Example, One) {  // shows harm\n}\n")
     assert "--tree" not in page(tree)
 
 

@@ -28,7 +28,7 @@ from book.checks.registrations.common import long_check
 
 PAGES_COMPILER = (
     *("exercises", "tools/book/listings", "tools/book/wasm", "tools/raftcheck/core"),
-    *("diagrams/stories", "tools/book/scenes"),
+    *("examples", "tools/book/scenes"),
     *(*PLAYER, "package-lock.json"),
 )
 

@@ -147,7 +147,7 @@ AUTHOR = (
     Row(
         "sed -i 's/if (conflict != 0)/if (last > lastIndex())/' mine/code/raft/log.cpp && "
         "./book example log late-message --tree mine",
-        r"must replace the conflicting entries(.*\n)+.* at \S*diagrams/stories/log\.cpp:\d+",
+        r"must replace the conflicting entries(.*\n)+.* at \S*examples/log\.cpp:\d+",
         status=1,
     ),
     Row(

@@ -8,7 +8,7 @@ from book.common.paths import ROOT
 from book.scenes import example, story_program
 from weave.pages import stories
 
-BARE = "diagrams/stories/leases.cpp:7: Value of: isEarly\n  Actual: true\nExpected: false\n"
+BARE = "examples/leases.cpp:7: Value of: isEarly\n  Actual: true\nExpected: false\n"
 
 
 @pytest.fixture
@@ -36,7 +36,7 @@ def test_a_sentence_or_a_different_output_replaces_the_values(verdict):
     assert "The lock must stay hers.\n" in explained and "isEarly" not in explained
     different = verdict("new-leader", BARE, "the lock is free")
     assert "your code:   the lock is free\n  book's code: 13.0 s: the lock is Ada's" in different
-    assert "isEarly" not in different and "at diagrams/stories/leases.cpp:7." in different
+    assert "isEarly" not in different and "at examples/leases.cpp:7." in different
     assert "Value of: isEarly" in verdict("new-leader", BARE)
 
 

@@ -4,7 +4,7 @@ import re
 
 from book.common.paths import ROOT
 
-REMEDY = "update diagrams/stories/performance.cpp, and the text around its run two-costs"
+REMEDY = "update examples/performance.cpp, and the text around its run two-costs"
 
 
 def numbers(text):
@@ -16,7 +16,7 @@ def numbers(text):
 def test_the_story_has_the_saved_latencies_and_costs():
     table = (ROOT / "chapters/measured/profile.txt").read_text().split("\n\n")[1]
     rows = [numbers(line) for line in table.splitlines()[2:]]
-    story = (ROOT / "diagrams/stories/performance.cpp").read_text()
+    story = (ROOT / "examples/performance.cpp").read_text()
 
     latencies = [figure for row in rows for figure in (row[0], round(row[1] * 1000))]
     assert numbers(re.search(r" measured\{(.*?);", story, re.S)[1].replace(",", "")) == latencies, (

@@ -1,4 +1,4 @@
-// Replaces diagrams/stories/story.cpp in a page, which prints a run and draws nothing.
+// Replaces examples/story.cpp in a page, which prints a run and draws nothing.
 // tools/site/play/js/listings/repair.js reads the output.
 #pragma once
 

@@ -108,7 +108,7 @@ def test_a_wrong_description_names_the_file_and_the_cause(draw, source, cause):
 def test_damaged_descriptions_are_drawn_or_rejected():
     dice = random.Random(1)
     valid = [rows.request(path, "") for path in sorted(ROOT.glob("diagrams/*.toml"))]
-    story = ROOT / "diagrams" / "stories" / "replication.json"
+    story = ROOT / "examples" / "replication.json"
     valid += 30 * [rows.request(story, "", "repair")]
     damaged = [copy.deepcopy(dice.choice(valid)) for _ in range(300)]
     for request in damaged:

@@ -132,7 +132,7 @@ export class Bench {
     const others = paths.filter((path) => !(path in this.pack.manifest.editable));
     const group = (label, files) =>
       make("optgroup", { label }, ...files.map((path) => new Option(shortName(path), path)));
-    const isTest = (path) => /[_\x2f]test\.|^diagrams/.test(path);
+    const isTest = (path) => /[_\x2f]test\.|^diagrams|^examples/.test(path);
     this.chooser.replaceChildren(
       group(_("Files that you can edit"), Object.keys(this.pack.manifest.editable)),
       group(_("Tests (read-only)"), others.filter(isTest)),

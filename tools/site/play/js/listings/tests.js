@@ -19,7 +19,7 @@ import { playedRuns, testOf, titleOf } from "./repair.js";
 
 // A failure in a test's output: see tools/book/wasm/listings/failure_details.hpp.
 const PRINTED_FAILURE =
-  /((?:code|exercises|diagrams)\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
+  /((?:code|exercises|diagrams|examples)\x2f\S+:\d+): Failure(\n.*?)\n\[ END OF FAILURE \]/gs;
 const RECORDINGS = 4; // the failed tests that may run again in search of a run to play
 const FAILED = ["failed", "crashed", "hung"];
 
