@@ -24,6 +24,7 @@ from bookext import (
     exercises,
     guide,
     listings,
+    old_anchors,
     practice,
     reference,
     slides,
@@ -177,8 +178,9 @@ def unlink_missing(app, env, node, contnode):
 
 
 def setup(app):
+    omitted = (etcd_pane, guide, listings, old_anchors, practice, reference, slides)
     for module in build.MODULES:
-        if module not in (etcd_pane, guide, listings, practice, reference, slides):
+        if module not in omitted:
             module.setup(app)
     app.add_css_file("course.css")
     app.add_directive("exercises", Exercises, override=True)

@@ -45,13 +45,13 @@ def _mark_sections(app: Sphinx, doctree: nodes.document) -> None:
     """Marks the sections that have nothing but blocks, whose headings close with the blocks."""
     for section in {start.parent for start in doctree.findall(block_start)}:
         others = [part for part in section[1:] if not part.get("in_etcd")]
-        if all(isinstance(part, nodes.Invisible) or _is_markup(part) for part in others):
+        if all(isinstance(part, nodes.Invisible) or _ends_a_block(part) for part in others):
             section["classes"].append("only-in-etcd")
 
 
-def _is_markup(part: nodes.Element) -> bool:
-    """Returns whether a part only ends a block, or keeps an old anchor."""
-    return isinstance(part, nodes.raw) and part.astext().startswith(("</div>", "<span id="))
+def _ends_a_block(part: nodes.Element) -> bool:
+    """Returns whether a part only ends a block."""
+    return isinstance(part, nodes.raw) and part.astext().startswith("</div>")
 
 
 def setup(app: Sphinx) -> None:
