@@ -29,7 +29,7 @@ def request(path: Path, alt: str, moment: str = "") -> dict[str, Any]:
 
     try:
         if moment:
-            picture = stories.picture(path.parents[2], path.stem, moment)
+            picture = stories.picture(path.parents[1], path.stem, moment)
         else:
             picture = tomllib.loads(path.read_text(encoding="utf-8-sig"))
     except WeaveError as error:
