@@ -95,6 +95,12 @@ test("a message that a cut has held back is late, and not lost", async () => {
   assert.ok(rows.indexOf("heal a") > 0 && rows.indexOf("heal a") < rows.indexOf("store a"));
 });
 
+test("the error of a lost write has a row of its own, because etcd reports it later", async () => {
+  const put = "etcdctl --endpoints $client_b put color red";
+  const { last } = await after(`crash a; ${put}`);
+  assert.match(rowOf(last("put"), "failLost").values.error, /previous leader failure/);
+});
+
 test("a Put whose client gives up before there is a leader is withdrawn", async () => {
   const { last } = await after("crash b c", "sleep 3", "etcdctl put color green");
   const own = outline(last("put")).filter((row) => !row.startsWith("preCandidate"));

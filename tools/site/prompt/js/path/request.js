@@ -56,7 +56,8 @@ export class Call extends Story {
   }
 
   fail(step) {
-    this.close("fail", step, { error: step.text });
+    const row = step.text.endsWith("previous leader failure") ? "failLost" : "fail";
+    this.close(row, step, { error: step.text });
   }
 }
 
