@@ -10,7 +10,7 @@ set(BOOK_SITE ${PROJECT_SOURCE_DIR}/build/site CACHE PATH "the built book, which
 # Installs a module. Its target links the modules that it includes, and third-party libraries
 # wherever the user has them.
 function(install_room room)
-  set(there ${${room}_uses} ${${room}_released_uses})
+  set(there ${${room}_uses})
   list(TRANSFORM there PREPEND raft_step_by_step::)
   list(TRANSFORM ${room}_links REPLACE "^.*/lib([^/.]+)[^/]*$" "\\1" OUTPUT_VARIABLE others)
   list(APPEND there ${others})
@@ -75,8 +75,7 @@ endif()
 install(EXPORT targets NAMESPACE raft_step_by_step:: DESTINATION ${config})
 set(version ${PROJECT_BINARY_DIR}/package/raft_step_by_step-config-version.cmake)
 write_basic_package_version_file(${version} VERSION ${BOOK_VERSION} COMPATIBILITY SameMajorVersion)
-install(FILES ${here}/raft_step_by_step-config.cmake ${here}/plain_names.cmake ${version}
-        DESTINATION ${config})
+install(FILES ${here}/raft_step_by_step-config.cmake ${version} DESTINATION ${config})
 
 install(FILES ${here}/README ${PROJECT_SOURCE_DIR}/LICENSE-TEXT
         DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name})

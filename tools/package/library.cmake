@@ -31,10 +31,6 @@ foreach(room IN LISTS rooms)
   target_include_directories(${prefix}${room} SYSTEM PRIVATE ${BOOK_CLEAN}
                              INTERFACE $<BUILD_INTERFACE:${BOOK_PUBLIC}>)
   target_link_libraries(${prefix}${room} PUBLIC ${uses} ${${room}_links})
-  if(NOT PROJECT_IS_TOP_LEVEL)  # install.cmake does the same for the installed targets
-    list(TRANSFORM ${room}_released_uses PREPEND "${prefix}" OUTPUT_VARIABLE released_uses)
-    target_link_libraries(${prefix}${room} INTERFACE ${released_uses})
-  endif()
   if(NOT room IN_LIST pure_rooms)
     target_link_libraries(${prefix}${room} PUBLIC Threads::Threads)
   endif()
@@ -60,7 +56,3 @@ foreach(program IN LISTS BOOK_PROGRAMS)
     endif()
   endif()
 endforeach()
-
-if(NOT PROJECT_IS_TOP_LEVEL)
-  include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
-endif()

@@ -5,12 +5,10 @@ find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp and its dependent
 
 include(${CMAKE_CURRENT_LIST_DIR}/targets.cmake)
 
-# The plain names are defined in the top-level directory, so the imported targets must be visible
-# there.
+# The targets are visible in every directory of the project, as they are with FetchContent.
 get_directory_property(raft_step_by_step_rooms IMPORTED_TARGETS)
 list(FILTER raft_step_by_step_rooms INCLUDE REGEX "^raft_step_by_step::")
 set_property(TARGET ${raft_step_by_step_rooms} PROPERTY IMPORTED_GLOBAL ON)
-include(${CMAKE_CURRENT_LIST_DIR}/plain_names.cmake)
 
 foreach(room IN LISTS raft_step_by_step_FIND_COMPONENTS)
   if(raft_step_by_step_FIND_REQUIRED_${room} AND NOT TARGET raft_step_by_step::${room})

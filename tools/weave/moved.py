@@ -11,7 +11,7 @@ from weave.errors import WeaveError
 
 TABLE = Path(__file__).parents[1] / "package" / "moved.toml"
 RENAMES = ("type", "template", "function", "constant")
-KEYS = ("to", "using", *RENAMES, "adl", "code")
+KEYS = ("to", "using", *RENAMES)
 
 
 @dataclass
@@ -33,7 +33,6 @@ class Moved:
 @cache
 def load(table: Path = TABLE) -> Moved:
     sections = tomllib.loads(table.read_text(encoding="utf-8"))
-    sections.pop("targets", None)
     moved = Moved({f"code/{a}": f"code/{b}" for a, b in sections.pop("sources", {}).items()})
     moved.private = {f"code/{path}": names for path, names in sections.pop("private", {}).items()}
     sources = dict(moved.paths)

@@ -28,7 +28,6 @@ class Options:
     everything: bool = False
     only: Sequence[str] = ()
     file: Path | None = None
-    since: str | None = None
     shard: str | None = None
     restart: bool = False
     rewrite: bool = False
@@ -109,8 +108,6 @@ def _validate(options: Options) -> None:
         raise Refusal("--shard and --restart require --all", "add --all")
     if options.restart and options.quick:
         raise Refusal("--restart reuses no results, but --quick does", "use only one of them")
-    if options.since is not None and (not options.deep or options.quick or options.only):
-        raise Refusal("--since requires --deep", "omit --since, which has no effect")
 
 
 def _validate_rewrite(chosen: Sequence[Check]) -> None:

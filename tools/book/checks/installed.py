@@ -10,16 +10,16 @@ from functools import partial
 from pathlib import Path
 
 from book.checks import pages
-from book.checks.outcome import Context, Outcome, broken, combined
+from book.checks.outcome import Context, Outcome, broken
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.cpp.stage_trees import stage_tree
 from book.lab.cluster import older
 from book.packing import install_tests, machines, packages, released, released_program
 
-BUILD_DIR = BUILD / "test" / "shipped"  # the three checks share one optimised build
+BUILD_DIR = BUILD / "test" / "shipped"  # two checks share one optimised build
 
 
 def check(_: Context) -> Outcome:
@@ -61,32 +61,19 @@ def shipped(_: Context) -> Outcome:
     return Outcome(len(libraries) - len(problems), len(problems), "\n".join(problems))
 
 
-def released_api(context: Context) -> Outcome:
-    """Builds against the package, and with --only also through add_subdirectory."""
-    headers = []
-    for commit in older.SINCE_SECOND:
-        if not (code := released.installed_headers(commit)):
-            return Outcome(skipped=f"this clone lacks the release {commit[:8]}")
-        headers.append((commit, code))
-    with tempfile.TemporaryDirectory() as folder:
-        path = Path(folder)
-        prefix = machines.LocalMachine(path).install(packages.make(path / "no-book", BUILD_DIR).deb)
-        hosts = {path / "host": f"-DCMAKE_PREFIX_PATH={prefix}"}
-        if context.named:
-            hosts[BUILD / "test" / "released-api"] = f"-DBOOK_DIR={ROOT}"
-        return combined(_has_api_of(commit, code, hosts) for commit, code in headers)
-
-
-def _has_api_of(commit: str, code: Path, hosts: dict[Path, str]) -> Outcome:
-    """`hosts` maps the folder of each project to the CMake option with which it finds the book."""
+def released_api(_: Context) -> Outcome:
+    tree = older.last_stage_tree(released.BASELINE)
+    if not tree:
+        return Outcome(skipped=f"this clone lacks the release {released.BASELINE[:8]}")
     try:
-        uses = released_program.uses_of(code)
-        for folder, option in hosts.items():
-            released.build(code, uses, folder, [option])
+        release = released.Release(tree)
+        released.install()
+        uses = [*released_program.uses_of(release.code), *released.successors()]
+        released.build_uses(release, uses)
+        released.build_manual(release)
     except Refusal as refusal:
-        return broken(f"release {commit[:8]}: {refusal}")
-    include = packages.build_directory(BUILD_DIR) / "include"
-    problems = sorted(set(released.header_problems(include, uses)))
+        return broken(str(refusal))
+    problems = sorted(set(released.header_problems(released.INSTALLED_HEADERS, uses)))
     return Outcome(len(uses) - len(problems), len(problems), "\n".join(problems))
 
 

@@ -167,12 +167,6 @@ def test(
         show_default=False,
         help="Compile and run only this file of C++ tests, such as code/wal/wal_test.cpp.",
     ),
-    since: Optional[str] = typer.Option(
-        None,
-        metavar="REF",
-        show_default=False,
-        help="Has no effect, because --deep always runs the same checks.",
-    ),
     shard: Optional[str] = typer.Option(
         None, metavar="I/N", show_default=False, help="With --all: run shard I of N, such as 2/8."
     ),
@@ -205,7 +199,6 @@ def test(
         everything=everything,
         only=only or (),
         file=file,
-        since=since,
         shard=shard,
         restart=restart,
         rewrite=rewrite,

@@ -18,7 +18,7 @@ from pathlib import Path
 from book.common import local_http, process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.lab.cluster import members, older
+from book.lab.cluster import members
 from book.packing import counter_kills
 from book.packing.machines import LocalMachine
 from book.packing.packages import Packages
@@ -30,8 +30,6 @@ HOST = Path(__file__).with_name("host")
 APPLIED = "applied hello at 2\n" * 2 + "applied again at 4\n"
 APPLIED_THREADED = "applied hello at 3\n" * 2 + "applied again at 5\n"
 PROGRAMS = ("raftkv", "raftwitness", "raftetcd")
-# Programs of the first release, by the target that they were linked with.
-OLDER = {"raft": "raft/probes", "node": "node/cluster/tour", "kv": "kv/raftkv"}
 # All that raftembed needs, and the CMake variables and libraries of what it must do without.
 EMBED_PACKAGES = "libcpp-httplib-dev libssl-dev nlohmann-json3-dev"
 NOT_FOUND = ("-DMICROHTTPD=OFF", "-DGNUTLS=OFF", "-DCLI_HPP=OFF", "-DYAML=OFF")
@@ -76,7 +74,7 @@ def fetch_content(machine: LocalMachine) -> None:
         shutil.copy(file, copy)
     machine.commit_all(book)
     build_dir = _build_host_project(
-        machine, "fetched", ["raft"], f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
+        machine, "fetched", f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
     )
     targets = re.findall(
         r"^\.\.\. (\w+)", machine.run("make", "-C", build_dir, "help"), re.MULTILINE
@@ -101,7 +99,7 @@ def installed_counter(machine: LocalMachine, file: Path) -> None:
     header = machine.local_path(prefix / "include/raft-step-by-step/raftembed/replica.hpp")
     _expect([path.name for path in header.parent.iterdir()], [header.name])
     _expect(re.findall(r"#include (?!<\w+>).*", header.read_text(encoding="utf-8")), [])
-    build_dir = _build_host_project(machine, "counter", [], f"-DCMAKE_PREFIX_PATH={prefix}")
+    build_dir = _build_host_project(machine, "counter", f"-DCMAKE_PREFIX_PATH={prefix}")
     _check_counter(machine, build_dir, kills=100)
 
 
@@ -119,29 +117,19 @@ def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
         "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev"
     )
     build_dir = _build_host_project(
-        machine, "found", list(OLDER), f"-DCMAKE_PREFIX_PATH={prefix}", *options
+        machine, "found", f"-DCMAKE_PREFIX_PATH={prefix}", *options
     )
     machine.run("cmake", "--build", build_dir, "--target", "threaded")
     _expect(machine.run(build_dir / "example" / "threaded"), APPLIED_THREADED)
 
 
-def _build_host_project(
-    machine: LocalMachine, name: str, targets: list[str], *options: str
-) -> Path:
-    """Builds the manual's example, and the first release's programs that link `targets`,
-    inside the strict project of host/. Returns the build directory."""
+def _build_host_project(machine: LocalMachine, name: str, *options: str) -> Path:
+    """Builds the manual's example inside the strict project of host/, and returns the build
+    directory."""
     host, build_dir = machine.copy_in(HOST), machine.home / name
     shutil.copytree(EXAMPLE, machine.local_path(host / "example"), dirs_exist_ok=True)
-    available = []
-    for target in targets:
-        show = ["git", "show", f"{older.FIRST}:code/{OLDER[target]}_main.cpp"]
-        if (done := process.run(show, cwd=ROOT)).ok:  # a shallow clone lacks that commit
-            machine.local_path(host / f"older_{target}.cpp").write_text(
-                done.output, encoding="utf-8"
-            )
-            available.append(target)
     unity = ("-DCMAKE_UNITY_BUILD=ON", "-DCMAKE_UNITY_BUILD_BATCH_SIZE=0")
-    arguments = ("-G", "Unix Makefiles", f"-DOLDER={';'.join(available)}", *unity, *options)
+    arguments = ("-G", "Unix Makefiles", *unity, *options)
     machine.run("cmake", "-S", host, "-B", build_dir, *arguments)
     machine.run("cmake", "--build", build_dir, "-j", "2")
     _expect(machine.run(build_dir / "example" / "hello"), APPLIED)

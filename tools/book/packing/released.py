@@ -1,118 +1,154 @@
-"""Tests that a program written for an earlier release still builds with today's libraries."""
+"""Tests that programs written for the last release build with today's libraries."""
 
 from __future__ import annotations
 
 import re
 import shutil
-from collections.abc import Iterator, Sequence
+import textwrap
+from collections.abc import Iterator
 from pathlib import Path
 
 from book.common import process
+from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.lab.cluster import older
-from book.packing import released_program
+from book.packing import install_tests, released_program
 from book.packing.released_program import Use
+from weave import moved
 from weave.cpp import lexer
 from weave.files import write_if_changed
 
+BASELINE = older.ELEVENTH
+FOLDER = BUILD / "test" / "released-api"
+PREFIX = FOLDER / "installed"
+INSTALLED_HEADERS = PREFIX / "include" / "raft-step-by-step"
 HOST = Path(__file__).with_name("released_host") / "CMakeLists.txt"
+CHANGES = ROOT / "docs" / "changes.rst"
 INCLUDE = re.compile(r'^#include "([^"]+)"', re.MULTILINE)
-GENERATED = "\n// Generated for programs"  # starts what public_headers.cmake appends to a header
-REMEDY = "restore the declaration, or record its new name in tools/package/moved.toml"
+REMEDY = "restore the declaration; see docs/contributing/code-style.rst"
 
 
-def installed_headers(commit: str) -> Path | None:
-    """Returns a folder with a release's installed headers, or None if this clone lacks the
-    commit."""
-    tree = older.last_stage_tree(commit)
-    if not tree:
-        return None
-    source, build_dir = tree.with_name("source"), tree.with_name("configured")
-    if not (source / "tools" / "package" / "public_headers.txt").exists():
-        return tree / "code"  # this release installed every header
-    if not (build_dir / "build.ninja").exists():
-        command: list[str | Path] = [
-            "cmake",
-            "-S",
-            source,
-            "-B",
-            build_dir,
-            "-G",
-            "Ninja",
-            "-DBUILD_TESTING=OFF",
-        ]
-        if not (done := process.run(command, timeout=600)).ok:
-            raise Refusal(f"CMake cannot configure the release:\n{done.tail(12)}")
-    return build_dir / "include"
+class Release:
+    """The baseline's sources, and the headers that it installed. `tree` is its last stage."""
+
+    def __init__(self, tree: Path) -> None:
+        self.source = tree.with_name("source")
+        configured = tree.with_name("configured")
+        if not (configured / "build.ninja").exists():
+            _configure(self.source, configured, "-DBUILD_TESTING=OFF")
+        self.include = configured / "include"
+        # The same headers, without the forwarding headers and aliases that the release generated.
+        self.code = tree.with_name("headers")
+        for header in released_program.headers(self.include):
+            if (own := configured / "clean" / header).exists():
+                write_if_changed(self.code / header, own.read_text(encoding="utf-8"))
 
 
-def build(code: Path, uses: list[Use], path: Path, options: Sequence[str]) -> Path:
-    """Builds and runs the program for the release whose headers are in `code`, and returns the
-    build directory. `options` tell CMake where the book is: BOOK_DIR or CMAKE_PREFIX_PATH."""
-    targets = (f"expect_links({' '.join([m, *linked])})\n" for m, linked in links(code).items())
-    write_if_changed(path / "targets.cmake", "".join(targets))
-    write_if_changed(path / "program.cpp", released_program.program(code, uses))
-    write_if_changed(path / HOST.name, HOST.read_text(encoding="utf-8"))
-    given = [*options, *cmake.AT_ONCE]
-    given += [f"-DCMAKE_CXX_COMPILER={one}" for one in map(shutil.which, cmake.QUICK) if one][:1]
-    given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
-    build_dir = path / "b"
-    done = process.run(["cmake", "-S", path, "-B", build_dir, "-G", "Ninja", *given], timeout=600)
-    if done.ok:
-        done = cmake.build(build_dir, ["program"])
-    if done.ok:
-        done = process.run([build_dir / "program"], timeout=60)
+def install() -> None:
+    """Installs an unoptimised build of today's libraries in PREFIX."""
+    build_dir = FOLDER / "libraries"
+    options = ("-DBUILD_TESTING=OFF", f"-DBOOK_SITE={FOLDER / 'no-book'}")
+    _build("the libraries", ROOT, build_dir, *options)
+    shutil.rmtree(PREFIX, ignore_errors=True)
+    done = process.run(["cmake", "--install", build_dir, "--prefix", PREFIX], timeout=600)
     if not done.ok:
-        errors = cmake.error_excerpt(done.output)
-        raise Refusal(f"a program for the released API does not build:\n{errors}", REMEDY)
-    return build_dir
+        raise Refusal(f"the libraries cannot be installed:\n{done.tail(12)}")
 
 
-def links(code: Path) -> dict[str, list[str]]:
-    """Returns the modules whose headers each module of the release included."""
-    found: dict[str, set[str]] = {
-        header.partition("/")[0]: set() for header in released_program.headers(code)
+def build_manual(release: Release) -> None:
+    """Builds the unchanged CMake project of the release's manual in both of its ways."""
+    project = release.source / install_tests.EXAMPLE.relative_to(ROOT)
+    ways = {
+        "find_package": [f"-DCMAKE_PREFIX_PATH={PREFIX}"],
+        # FetchContent takes the working tree instead of a clone, which lacks uncommitted changes.
+        "FetchContent": [
+            f"-DBOOK_URL={ROOT}",
+            "-DBOOK_COMMIT=HEAD",
+            f"-DFETCHCONTENT_SOURCE_DIR_RAFT_STEP_BY_STEP={ROOT}",
+        ],
     }
-    for module, included in found.items():
-        for path in (code / module).rglob("*.?pp"):
-            if not path.stem.endswith(("_test", "_fuzz", "_main")):
-                headers = INCLUDE.findall(path.read_text(encoding="utf-8"))
-                included |= {header.partition("/")[0] for header in headers}
-    return {module: sorted(included) for module, included in found.items()}
+    outputs = {"hello": install_tests.APPLIED, "threaded": install_tests.APPLIED_THREADED}
+    for way, options in ways.items():
+        what = f"the released manual's programs, by {way},"
+        _build(what, project, FOLDER / way, *options, targets=(*outputs, "counter"))
+        for name, expected in outputs.items():
+            if (output := process.run([FOLDER / way / name], timeout=60).output) != expected:
+                raise Refusal(f"{name}, built by {way}, prints {output!r} instead of {expected!r}")
+
+
+def build_uses(release: Release, uses: list[Use]) -> None:
+    """Builds the program with all `uses`, and the upgraded program of the page of changes."""
+    before, after = upgrade_example(CHANGES.read_text(encoding="utf-8"))
+    host = FOLDER / "host"
+    write_if_changed(host / "before.cpp", before)
+    command = ["c++", "-std=c++20", "-fsyntax-only", f"-I{release.include}", f"{host}/before.cpp"]
+    if not (done := process.run(command, timeout=600)).ok:
+        raise Refusal(f"the old program of {CHANGES.name} never compiled:\n{done.tail(12)}")
+    write_if_changed(host / "upgraded.cpp", after)
+    write_if_changed(host / "program.cpp", released_program.program(release.code, uses))
+    write_if_changed(host / HOST.name, HOST.read_text(encoding="utf-8"))
+    modules = ";".join(sorted(path.name for path in release.code.iterdir()))
+    options = (f"-DCMAKE_PREFIX_PATH={PREFIX}", f"-DMODULES={modules}")
+    _build("programs for the released headers", host, host / "b", *options)
+
+
+def upgrade_example(page: str) -> tuple[str, str]:
+    """Returns the program in the page's diff, before and after the upgrade."""
+    [block] = re.findall(r"code-block:: diff\n\n((?:(?:   .*)?\n)+)", page)
+    lines = textwrap.dedent(block).splitlines()
+    before, after = (
+        "".join(f"{line[1:]}\n" for line in lines if not line.startswith(sign)) for sign in "+-"
+    )
+    return before, after
+
+
+def successors() -> Iterator[Use]:
+    """Yields a use of each name to which moved.toml sends the users of an old name."""
+    table = moved.load()
+    for old, names in table.names.items():
+        header = table.paths.get(old, old).removeprefix("code/")
+        if (INSTALLED_HEADERS / header).exists():
+            yield from (Use(header, name, f"using ::{name};") for name in names.values())
 
 
 def header_problems(include: Path, uses: list[Use]) -> Iterator[str]:
     """Yields what breaks a program that includes only one header of the directory `include`.
-    The program of `build` cannot find these problems, because it includes all headers."""
-    texts = {
-        path.relative_to(include).as_posix(): path.read_text(encoding="utf-8")
-        for path in sorted(include.rglob("*.hpp"))
-    }
+    The program of `build_uses` cannot find these problems, because it includes all headers."""
+    texts = {h: (include / h).read_text("utf-8") for h in released_program.headers(include)}
     words = {h: set(re.findall(r"\w+", "\n".join(lexer.blank(text)))) for h, text in texts.items()}
-    reached: dict[str, dict[str, bool]] = {header: {} for header in texts}
-    for header in texts:
-        yield from _preprocess(header, texts, reached[header])
+    reached = {header: _reached_from(header, texts) for header in texts}
     for use in uses:
         word = re.findall(r"\w+", use.name)[-1]
-        if not any(word in words[header] for header in reached.get(use.header, {})):
+        if not any(word in words[header] for header in reached.get(use.header, [])):
             yield f"{use.header} no longer declares {use.name}: {REMEDY}"
 
 
-def _preprocess(header: str, texts: dict[str, str], is_declared: dict[str, bool]) -> Iterator[str]:
-    """Follows the includes as the compiler does. `is_declared` gets each header that is reached,
-    and whether the compiler has seen the header's own declarations yet."""
-    is_declared[header] = False
-    own, _, appended = texts[header].partition(GENERATED)
-    for included in INCLUDE.findall(own):
-        if included not in is_declared:
-            yield from _preprocess(included, texts, is_declared)
-        elif not is_declared[included]:
-            yield (
-                f"{header} needs {included}, but a released include makes the compiler read it "
-                f"first: keep {header} independent of {included}"
-            )
-    is_declared[header] = True
-    for included in INCLUDE.findall(appended):
-        if included not in is_declared:
-            yield from _preprocess(included, texts, is_declared)
+def _reached_from(header: str, texts: dict[str, str]) -> list[str]:
+    reached = [header]
+    for each in reached:  # the list grows during the loop
+        reached += [found for found in INCLUDE.findall(texts[each]) if found not in reached]
+    return reached
+
+
+def _build(
+    what: str, source: Path, build_dir: Path, *options: str, targets: tuple[str, ...] = ()
+) -> None:
+    given = [
+        *options,
+        "-DCMAKE_BUILD_TYPE=Debug",
+        f"-DCMAKE_CXX_FLAGS_DEBUG={cmake.FLAGS['Debug']}",
+    ]
+    given += [f"-DCMAKE_CXX_COMPILER={cmake.quick_compiler()}"] if cmake.quick_compiler() else []
+    given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
+    _configure(source, build_dir, *given)
+    if not (done := cmake.build(build_dir, targets, has_deadline=False)).ok:
+        raise Refusal(f"{what} do not build:\n{cmake.error_excerpt(done.output)}", REMEDY)
+
+
+def _configure(source: Path, build_dir: Path, *options: str) -> None:
+    done = process.run(
+        ["cmake", "-S", source, "-B", build_dir, "-G", "Ninja", *options], timeout=600
+    )
+    if not done.ok:
+        raise Refusal(f"CMake cannot configure {source}:\n{done.tail(12)}")

@@ -59,15 +59,11 @@ class Use:
 
 
 def headers(code: Path) -> list[str]:
-    """Returns the headers in `code`, without those that no release installed."""
-    names = (path.relative_to(code).as_posix() for path in code.rglob("*.hpp"))
-    return sorted(n for n in names if not n.endswith("_test.hpp") and not n.startswith("explore/"))
+    return sorted(path.relative_to(code).as_posix() for path in code.rglob("*.hpp"))
 
 
 def program(code: Path, uses: list[Use]) -> str:
-    # etcdserver/chunks.hpp was released without an #include that it needs, so its module goes last.
-    ordered = sorted(headers(code), key=lambda header: header.startswith("etcdserver/"))
-    includes = "".join(f'#include "{header}"\n' for header in ordered)
+    includes = "".join(f'#include "{header}"\n' for header in headers(code))
     parts = []
     for number, use in enumerate(uses):
         # Inside the declaration's own namespace, the types of its parameters need no qualification.

@@ -39,7 +39,6 @@ def book(*arguments, cwd=ROOT, called=ROOT / "book", letters="utf-8", **environm
         (["stage"], 2, "Missing argument 'NAME' — run ./book stage --help for usage"),
         (["stage", "nowhere"], 1, "there is no stage nowhere — the stages are TOUR, CHANNEL"),
         (["test", "--only", "coverge"], 1, "there is no check coverge — did you mean coverage"),
-        (["test", "--since", "HEAD"], 1, "--since requires --deep"),
         (["test", "--all", "--shard", "9/8"], 1, "--shard 9/8 is not a shard — write I/N"),
         (["test", "--shard", "1/8"], 1, "--shard and --restart require --all"),
         (["test", "--all", "--deep"], 1, "--all cannot be combined with --deep or --only"),

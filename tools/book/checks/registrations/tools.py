@@ -69,11 +69,9 @@ def of_tools(exercises: tuple[str, ...]) -> list[Check]:
         ),
         long_check(
             "released-api",
-            "programs that use every header and name of the earlier releases still build",
+            "the last release's manual, and a program that uses all its headers, still build",
             installed.released_api,
-            (*TREE, "tools/package", "tools/book/packing"),
-            needs=("shipped",),
-            after=("installed",),  # which writes the same packages
+            (*TREE, "tools/package", "tools/book/packing", "docs/changes.rst"),
         ),
         long_check(
             "site-tests",

@@ -13,13 +13,6 @@ if(TARGET counter)  # the tests of the counter build it by name
   set_target_properties(counter PROPERTIES EXCLUDE_FROM_ALL ON)
 endif()
 
-# A program that was written for a stage's tree links targets without a namespace. Its stage guards
-# are true only if the stage macros are undefined.
 if(NOT BOOK_URL)  # finding the package a second time must work too
   find_package(raft_step_by_step REQUIRED)
 endif()
-foreach(target IN LISTS OLDER)
-  add_executable(older_${target} older_${target}.cpp)
-  target_compile_options(older_${target} PRIVATE -w -USTAGE -UREADY)
-  target_link_libraries(older_${target} PRIVATE ${target})
-endforeach()

@@ -107,10 +107,6 @@ def test_recording_costs_keeps_those_of_checks_that_did_not_run(fakes):
     assert json.loads(costs.EXPECTED.read_text()) == {"first": 1, "second": 7}
 
 
-def test_since_is_accepted_without_effect(fakes):
-    assert fakes.run(deep=True, since="HEAD~3") == fakes.run(deep=True) == ["second"]
-
-
 def test_a_check_that_rewrites_nothing_is_named():
     with pytest.raises(Refusal, match="`coverage` has nothing to rewrite"):
         command.run(Options(only=["clang-format", "coverage"], rewrite=True))

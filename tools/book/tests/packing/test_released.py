@@ -7,6 +7,7 @@ import pytest
 
 from book.packing import released, released_program
 from book.packing.released_program import Use
+from weave import moved
 
 HEADER = """#pragma once
 #define MACRO 1
@@ -87,9 +88,7 @@ def test_a_name_must_be_reachable_from_its_released_header(tmp_path: Path) -> No
     assert not list(released.header_problems(tmp_path, uses))
 
 
-def test_a_released_include_must_not_close_a_cycle(tmp_path: Path) -> None:
-    write(tmp_path / "m/a.hpp", '#include "m/b.hpp"\n')
-    write(tmp_path / "m/b.hpp", f'{released.GENERATED}\n#include "m/c.hpp"\n')
-    write(tmp_path / "m/c.hpp", '#include "m/a.hpp"\n')
-    problems = list(released.header_problems(tmp_path, []))
-    assert any(problem.startswith("m/c.hpp needs m/a.hpp") for problem in problems)
+def test_the_page_of_changes_upgrades_a_removed_path() -> None:
+    before, after = released.upgrade_example(released.CHANGES.read_text(encoding="utf-8"))
+    [old], [new] = (released.INCLUDE.findall(text) for text in (before, after))
+    assert moved.load().paths[f"code/{old}"] == f"code/{new}"
