@@ -16,12 +16,12 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.benchmarks import measuring
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common import process, terminal
 from book.common.refusal import Refusal
 from book.lab.api import running
-from book.lab.cluster import etcds, members
 from book.lab.cluster.gateway import Gateway
-from book.lab.cluster.members import Member
 from book.packing import packages
 
 SECONDS = 4
@@ -157,7 +157,7 @@ def _slow_leader(raftetcd: Path, load: Path) -> list[str]:
 
 
 def table() -> list[str]:
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         raise Refusal(
             "etcd is not installed, and its Debian package is unavailable",

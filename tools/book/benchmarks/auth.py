@@ -11,12 +11,12 @@ from pathlib import Path
 from statistics import median
 
 from book.benchmarks import api, clusters, go_client, measuring
+from book.cluster.members import Member
 from book.common import terminal
 from book.common.refusal import Refusal
 from book.common.tables import aligned
 from book.lab.cluster import pki
 from book.lab.cluster.gateway import Gateway
-from book.lab.cluster.members import Member
 from book.packing import packages
 
 ROUNDS = 3

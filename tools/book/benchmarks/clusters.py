@@ -12,12 +12,13 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from book.benchmarks import api
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.api import running
-from book.lab.cluster import etcds, members, pki
+from book.lab.cluster import pki
 from book.lab.cluster.gateway import Gateway, Json, encode
-from book.lab.cluster.members import Member
 
 # The load generator's closed_loop.go has the same user and key.
 USER, PASSWORD = "ann", "ann-password"
@@ -75,7 +76,7 @@ def secure(server: Path) -> Iterator[Cluster]:
             *(f"--peer-trusted-ca-file={identity.ca}", "--peer-client-cert-auth"),
         ]
         addresses = [members.Address(port, scheme="https") for port in members.free_ports(3)]
-        cluster = etcds.of(server, addresses, Path(folder), *flags)
+        cluster = stock_etcd.of(server, addresses, Path(folder), *flags)
         tls = ssl.create_default_context(cafile=identity.ca)
         with running.running(cluster, tls):
             cluster = api.leader_first(cluster, tls)

@@ -6,9 +6,9 @@ import tempfile
 from pathlib import Path
 
 from book.benchmarks import measuring
+from book.cluster import members
 from book.common import process, terminal
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 
 KEYS = 1_000_000
 BYTES = 1_000

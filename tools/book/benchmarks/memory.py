@@ -8,11 +8,11 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from book.benchmarks import api, measuring
+from book.cluster.members import Member
 from book.common import terminal
 from book.common.refusal import Refusal
 from book.lab.api import running
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.packing import packages
 
 MEGABYTE = 1 << 20

@@ -14,12 +14,12 @@ from statistics import median
 
 from book.benchmarks import api, go_client, measuring, rounds
 from book.benchmarks.go_client import OURS
+from book.cluster.members import Member
 from book.common import terminal
 from book.common.refusal import Refusal
 from book.common.tables import aligned
 from book.lab.api import running
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 
 KEYS = 62_500  # with values of 16,000 bytes
 LARGE_ROUNDS = 15  # one round's CPU time varies widely

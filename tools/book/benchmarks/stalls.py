@@ -12,10 +12,10 @@ from statistics import median
 
 from book.benchmarks import api, go_client, measuring, rounds
 from book.benchmarks.go_client import OURS
+from book.cluster.members import Member
 from book.common.refusal import Refusal
 from book.common.tables import aligned
 from book.lab.api import running
-from book.lab.cluster.members import Member
 
 ROUNDS = 5
 KEYS = 1_000_000

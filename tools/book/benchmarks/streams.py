@@ -7,10 +7,10 @@ import re
 from pathlib import Path
 
 from book.benchmarks import api, measuring
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common import process, terminal
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
-from book.lab.cluster.members import Member
 from book.packing import packages
 
 SECONDS = 4
@@ -48,7 +48,7 @@ def _column(program: Path, load: Path) -> list[int]:
 
 
 def table() -> list[str]:
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         raise Refusal(
             "etcd is not installed, and its Debian package is unavailable",

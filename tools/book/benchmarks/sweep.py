@@ -11,9 +11,9 @@ from pathlib import Path
 from statistics import median
 
 from book.benchmarks import api, go_client
+from book.cluster import members
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster import members
-from book.lab.cluster.members import Member
 
 CLIENTS = (1, 4, 16, 64, 256, 1024)
 SECONDS = 2

@@ -6,6 +6,7 @@ from functools import partial
 
 from book.checks import code, configuration
 from book.checks.outcome import Context, Outcome
+from book.cluster import stock_etcd
 from book.lab.api import comparison, converting, libraries, monitoring, restarts
 from book.lab.api.comparison import Etcd
 from book.lab.cluster import endurance, etcds
@@ -19,7 +20,7 @@ def check(_: Context) -> Outcome:
     """Compares raftetcd with each etcd version, using Debian's etcdctl; `./book conformance --api`
     also uses the newest etcdctl. Later versions restore with etcdutl, because etcd 3.6 and later
     cannot start from a directory that Debian's etcdctl restored."""
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found

@@ -10,6 +10,7 @@ from typing import Any
 
 from book.checks import code, python_tests
 from book.checks.outcome import Context, Outcome, combined
+from book.cluster import members, stock_etcd
 from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
@@ -21,7 +22,6 @@ from book.lab.cluster import (
     etcds,
     hashkv,
     localhost,
-    members,
     mixed_witness,
     older,
     release_update,
@@ -121,7 +121,7 @@ def release_update_check(_: Context) -> Outcome:
 
 def witness_check(_: Context) -> Outcome:
     """Runs a witness in a cluster of each available etcd version, and during a rolling upgrade."""
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found
@@ -150,7 +150,7 @@ def witness_check(_: Context) -> Outcome:
 
 def hashkv_check(context: Context) -> Outcome:
     """Checks that a real etcd computes the store hashes that our tests expect."""
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and its Debian package is unavailable")
     problems = hashkv.compare(*found, context.rewrite)

@@ -10,9 +10,10 @@ from pathlib import Path
 
 from book.checks import code, remedies
 from book.checks.outcome import Context, Outcome, combined
+from book.cluster import members
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.cluster.gateway import encode
 from book.lab.conformance import peers
 from book.lab.remedies import flag_values

@@ -16,9 +16,10 @@ from pathlib import Path
 
 from book.checks import etcd_recovery
 from book.checks.outcome import Context, Outcome, broken, combined
+from book.cluster import members
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.conformance import peers
 from weave.etcd import facts
 from weave.pages import rst, terminal

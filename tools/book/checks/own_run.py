@@ -12,10 +12,11 @@ from functools import partial
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken, combined
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import local_http, polling, process
 from book.common.refusal import Refusal
-from book.lab.cluster import members, older
-from book.lab.cluster.members import Member
+from book.lab.cluster import older
 from book.own import bodies, cluster, confined, driver, folder, run_tests, steps, stubbing
 from book.own.folder import Folder
 from book.own.watching import DriverWatch, OwnWatch

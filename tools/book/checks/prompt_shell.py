@@ -10,10 +10,11 @@ from pathlib import Path
 
 from book.checks import code, weave_commands
 from book.checks.outcome import Context, Outcome, broken
+from book.cluster import members, stock_etcd
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.api import running
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.conformance import peers
 from book.wasm import prompt
 from weave.pages import rst, shell, typist
@@ -42,7 +43,7 @@ def against_etcdctl(_: Context) -> Outcome:
     own, added, moved = members.free_addresses(3)
     peer_urls = {"peer_a": own.peer, "peer_d": added.peer, "peer_e": moved.peer}
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-        cluster = etcds.of(code.program("raftetcd"), [own], Path(scratch), names=["a"])
+        cluster = stock_etcd.of(code.program("raftetcd"), [own], Path(scratch), names=["a"])
         with running.running(cluster):
             script = (TESTS / "against_etcdctl.mjs", str(SEED), str(COMMANDS))
             done = _node(*script, BOOK_ETCDCTL=etcdctl, client_a=own.client, **peer_urls)

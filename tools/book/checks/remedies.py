@@ -10,8 +10,8 @@ from pathlib import Path
 
 from book.checks import code
 from book.checks.outcome import Context, Outcome
+from book.cluster import stock_etcd
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds
 from book.lab.remedies import manual_remedies, message_remedies
 from book.lab.remedies.remedy_sandbox import Sandbox
 
@@ -85,7 +85,7 @@ def run(programs: Mapping[str, Path], selected: Mapping[str, Scenario]) -> Outco
 
 
 def check(_: Context) -> Outcome:
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         return Outcome(skipped="etcd is not installed, and Debian's package is not available")
     programs = {name: code.program(name) for name in message_remedies.PROGRAMS}

@@ -28,7 +28,7 @@ from weave.pages import orders, outputs, rst, stage_tests
 from weave.story import Chapter
 from weave.trees.history import History
 
-SHELL = ("tools/book/shell", "tools/book/lab/cluster")
+SHELL = ("tools/book/shell", "tools/book/cluster")
 ENV = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1"}
 
 

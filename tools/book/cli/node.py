@@ -47,7 +47,8 @@ def cluster(
     ),
 ) -> None:
     """Run a local key-value cluster, with a web page to watch elections and kill members."""
-    from book.lab.cluster import etcds, members, show
+    from book.cluster import members, show
+    from book.lab.cluster import etcds, migration_page
 
     if migrate is not None:
         etcds.validate_version(migrate)
@@ -56,7 +57,7 @@ def cluster(
                 "--migrate uses three members, a temporary directory and free ports",
                 "omit --nodes, --dir and --client-port",
             )
-        show.migrate(migrate, port, optimised)
+        migration_page.run(migrate, port, optimised)
         return
     usual = Path("practice/cluster-etcd" if etcd else "practice/cluster")
     show.run(nodes, folder or usual, port, first, etcd, optimised)

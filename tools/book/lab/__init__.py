@@ -10,7 +10,7 @@ LAYERS = {
     "traces": "traces of the Raft core, validated by TLC against etcd's TLA+ specification",
     "exploration": "concurrent programs in every interleaving, and the bugs planted in them",
     "mutation": "generated mutants of the C++ code, and the share of them that the tests detect",
-    "cluster": "real members on this machine: fault injection, upgrades and a status page",
+    "cluster": "real members on this machine: fault injection, upgrades and migrations",
     "api": "raftetcd compared with real etcd servers: requests, commands, files and test suites",
     "remedies": "the advice of error messages and pages, followed on real servers",
     "kubernetes": "a real Kubernetes control plane on raftetcd: run, recorded and tested",

@@ -11,11 +11,11 @@ from contextlib import contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
+from book.cluster import members, notices, show
 from book.common import ports, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.lab.cluster import members, notices, show
 from book.own import driver, report, run_tests
 from book.own.confined import ConfinedMember
 from book.own.folder import Folder

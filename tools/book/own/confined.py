@@ -12,8 +12,8 @@ from concurrent.futures import Future
 from contextlib import suppress
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.common import memory, process
-from book.lab.cluster.members import Member
 
 MB = 1_000_000
 MAX_LOG_BYTES = MB

@@ -9,7 +9,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from book.lab.cluster.notices import Notice
+from book.cluster.notices import Notice
 
 Event = dict[str, Any]
 STATE_MACHINE_SAFETY = "INV-COMMIT-4 (State Machine Safety)"

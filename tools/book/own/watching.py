@@ -11,10 +11,10 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
+from book.cluster.members import Member
+from book.cluster.notices import Notice
+from book.cluster.watching import Watch
 from book.common.paths import shown
-from book.lab.cluster.members import Member
-from book.lab.cluster.notices import Notice
-from book.lab.cluster.watching import Watch
 from book.own.folder import Folder
 from book.own.history import STATE_MACHINE_SAFETY, Event, History
 

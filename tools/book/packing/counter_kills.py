@@ -17,9 +17,9 @@ from contextlib import suppress
 from pathlib import Path
 from typing import TypeVar
 
+from book.cluster import members
 from book.common import polling
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 
 AT_VICTIM, AT_SURVIVOR = 1, 10**9
 BURST = 3  # commands that each process receives at once

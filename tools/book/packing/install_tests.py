@@ -15,10 +15,10 @@ from contextlib import contextmanager
 from functools import partial
 from pathlib import Path
 
+from book.cluster import members
 from book.common import local_http, process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.packing import counter_kills
 from book.packing.machines import LocalMachine
 from book.packing.packages import Packages
@@ -116,9 +116,7 @@ def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
     machine.install_packages(
         "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev"
     )
-    build_dir = _build_host_project(
-        machine, "found", f"-DCMAKE_PREFIX_PATH={prefix}", *options
-    )
+    build_dir = _build_host_project(machine, "found", f"-DCMAKE_PREFIX_PATH={prefix}", *options)
     machine.run("cmake", "--build", build_dir, "--target", "threaded")
     _expect(machine.run(build_dir / "example" / "threaded"), APPLIED_THREADED)
 

@@ -13,10 +13,10 @@ from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
 from book.common import terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
 from book.own import cluster as own_cluster
 from book.own import folder as own_folder
 from book.own.run_tests import Mirror
@@ -58,7 +58,7 @@ def run(launch: Launch, tree: Path | None, program: Path | None) -> None:
                 program = members.unoptimised_program(name, step.at, stage.name)
     first = program = program.resolve()
     if launch.join_etcd or name == "raftwitness":
-        if not (found := etcds.programs()):
+        if not (found := stock_etcd.programs()):
             raise Refusal("stock etcd is unavailable", "put etcd and etcdctl on your PATH")
         first = Path(found[0])
     names = [*NAMES[: launch.members], "witness"] if name == "raftwitness" else list(NAMES)

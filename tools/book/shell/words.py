@@ -15,9 +15,9 @@ from pathlib import Path
 from typing import Any, TypeVar
 from urllib.error import HTTPError
 
+from book.cluster import members, stock_etcd
 from book.common import local_http, polling
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
 from book.own.confined import ConfinedMember
 
 MAX_SECONDS = 30.0
@@ -40,8 +40,8 @@ class Cluster:
     ) -> None:
         at = members.free_addresses(len(names))
         configured = [
-            *etcds.of(first, at[:count], folder, *flags, names=names[:count]),
-            *etcds.of(added, at[count:], folder, *flags, names=names[count:]),
+            *stock_etcd.of(first, at[:count], folder, *flags, names=names[:count]),
+            *stock_etcd.of(added, at[count:], folder, *flags, names=names[count:]),
         ]
         self.members = {each.name: ConfinedMember(**vars(each)) for each in configured}
         self.founders = list(names[:count])

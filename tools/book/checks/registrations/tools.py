@@ -132,7 +132,7 @@ def of_tools(exercises: tuple[str, ...]) -> list[Check]:
 
 
 def of_own_clusters() -> list[Check]:
-    inputs = TREE + WEAVE + ("chapters", "tools/book/own", "tools/book/lab/cluster")
+    inputs = TREE + WEAVE + ("chapters", "tools/book/own", "tools/book/cluster")
     return [
         long_check(
             "own-run",

@@ -8,8 +8,8 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.lab.api.running import QUICK, ctl, planned, running
-from book.lab.cluster.members import Member
 
 QUOTA = ("--quota-backend-bytes", "1000000")
 LARGE = "x" * 100_000

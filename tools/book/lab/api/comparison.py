@@ -8,11 +8,12 @@ from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
 from book.common import terminal
 from book.common.paths import ROOT, in_repository, shown
 from book.common.refusal import Refusal
 from book.lab.api import commands, common_suite, corner_cases, files, histories
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.conformance import peers
 
 TABLE = ROOT / "chapters" / "measured" / "etcd_tests.txt"
@@ -57,7 +58,7 @@ def differences(scenario: Scenario) -> list[str]:
 
 
 def run(seed: int, count: int, save: bool) -> None:
-    debian = etcds.programs()
+    debian = stock_etcd.programs()
     if not debian:
         raise Refusal(
             "etcd is not installed, and its Debian package is unavailable",

@@ -19,11 +19,11 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from book.cluster.members import Member, wait_until
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.api.running import TIMEOUT_SECONDS, ctl, hash_of, planned, post, running
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member, wait_until
 from weave.digests import digest
 
 TIMING = ("--heartbeat-interval", "50", "--election-timeout", "1000")

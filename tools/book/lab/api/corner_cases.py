@@ -9,8 +9,8 @@ from collections.abc import Iterator
 from pathlib import Path
 from urllib.parse import urlsplit
 
+from book.cluster.members import Member
 from book.lab.api.running import QUICK, TIMEOUT_SECONDS, planned, running
-from book.lab.cluster.members import Member
 
 # Each case is a path under /v3 and a body.
 CASES = (

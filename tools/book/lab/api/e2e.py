@@ -9,11 +9,12 @@ import tomllib
 from collections import defaultdict
 from pathlib import Path
 
+from book.cluster import members
 from book.common import process, terminal
 from book.common.paths import ROOT, in_repository, shown
 from book.common.refusal import Refusal
 from book.lab.api import etcd_wrapper, go_tests
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.conformance import peers
 
 PACKAGE = "go.etcd.io/etcd/tests/v3/e2e"

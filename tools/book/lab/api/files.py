@@ -9,13 +9,13 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from book.cluster.members import Member
+from book.cluster.revisions import EVERY_KEY
 from book.common import process
 from book.common.refusal import Refusal
 from book.lab.api import histories
 from book.lab.api.running import QUICK, ctl, hash_of, planned, post, running
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
-from book.lab.cluster.revisions import EVERY_KEY
 
 JOINS = ("--initial-cluster-state", "existing")
 TXNS, PUTS = 40, 100  # enough for a tree of three levels

@@ -10,11 +10,11 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
+from book.cluster.members import Member
 from book.common import process
 from book.lab.api.requests import Requests
 from book.lab.api.running import QUICK, hash_of, planned, post, running
 from book.lab.cluster.gateway import Json
-from book.lab.cluster.members import Member
 
 HASH_INTERVAL = 50  # requests between two comparisons of the hashes
 MEMBER_FIELDS = ("cluster_id", "member_id", "raft_term")

@@ -7,9 +7,10 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
+from book.cluster import members
 from book.common.paths import CACHE, ROOT
 from book.lab.api import running
-from book.lab.cluster import comparisons, members
+from book.lab.cluster import comparisons
 from weave.etcd.links import PINNED
 
 MANUAL = "docs/reference/metrics.rst"

@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.lab.api import running
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.replacing import JOINS
 
 KEY = encode("colour")

@@ -18,12 +18,12 @@ from http.server import BaseHTTPRequestHandler, HTTPServer
 from pathlib import Path
 from socketserver import TCPServer
 
+from book.cluster import members
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
 from book.lab.api import etcd_wrapper, go_tests
 from book.lab.api.relay import Relay
-from book.lab.cluster import members
 
 PACKAGE = "go.etcd.io/etcd/tests/v3/robustness"
 SUITE = "TestRobustnessExploratory"

@@ -12,11 +12,11 @@ from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, suppress
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
 from book.lab.cluster.gateway import Gateway, Json, encode
-from book.lab.cluster.members import Member
 
 TIMEOUT_SECONDS = 60.0
 QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")  # for a cluster of one
@@ -25,7 +25,7 @@ QUICK = ("--heartbeat-interval", "20", "--election-timeout", "200")  # for a clu
 def planned(program: str | Path, folder: Path, *flags: str, count: int = 1) -> list[Member]:
     """Configures members on free ports, without starting them."""
     addresses = [members.Address(port) for port in members.free_ports(count)]
-    return etcds.of(Path(program), addresses, folder, *flags)
+    return stock_etcd.of(Path(program), addresses, folder, *flags)
 
 
 @contextmanager

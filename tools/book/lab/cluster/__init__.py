@@ -1,1 +1,1 @@
-"""Runs real clusters on this machine, for `./book cluster`, `./book endure` and the checks."""
+"""Tests real clusters on this machine, for `./book endure` and the checks."""

@@ -11,7 +11,7 @@ from contextlib import suppress
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 
-from book.lab.cluster.members import Member
+from book.cluster.members import Member
 
 
 @dataclass(frozen=True)

@@ -9,10 +9,11 @@ from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Address, Member
 from book.common import local_http
-from book.lab.cluster import members, mixed
+from book.lab.cluster import mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed
-from book.lab.cluster.members import Address, Member
 
 # Enables all four corruption checks, with short intervals because members are killed frequently.
 FLAGS = (

@@ -17,11 +17,12 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster import data_files, members, replacing
+from book.lab.cluster import data_files, replacing
 from book.lab.cluster.data_files import DiskFault, Files
 from book.lab.cluster.disks import Disks
-from book.lab.cluster.members import Member
 
 TIMEOUT_SECONDS = 30.0  # for a start
 ATTEMPTS = 20  # to find a fault that changes the directory

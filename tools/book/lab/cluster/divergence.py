@@ -8,10 +8,10 @@ from collections.abc import Callable, Sequence
 from functools import partial
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.common import process
 from book.lab.cluster import comparisons, invariants, mixed, users
 from book.lab.cluster.gateway import Failed
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, Program, require, retry
 
 RIGHT, WRONG = "balance=1000", "balance=9000"

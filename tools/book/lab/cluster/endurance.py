@@ -15,14 +15,15 @@ from contextlib import ExitStack, contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
+from book.cluster.members import Address, Member
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import comparisons, damage, etcds, members, stream_clients
+from book.lab.cluster import comparisons, damage, etcds, stream_clients
 from book.lab.cluster.clients import Client, KvConnection, Opener
 from book.lab.cluster.disks import Disks
 from book.lab.cluster.faults import Cut, Fault, Full, Kill, Pause, Power, Wipe
-from book.lab.cluster.members import Address, Member
 from book.lab.cluster.mixed import Program, require
 from book.lab.cluster.mixed_faults import Mix
 from book.lab.cluster.network import Network
@@ -340,10 +341,10 @@ def run_endurance_test(
 
 
 def _etcd() -> System:
-    found = etcds.programs()
+    found = stock_etcd.programs()
     if not found:
         raise Refusal(
             "etcd is not installed, and its Debian package is unavailable",
             "put an etcd binary on your PATH",
         )
-    return System(Path(found[0]), etcds.of, etcds.EtcdConnection)
+    return System(Path(found[0]), stock_etcd.of, etcds.EtcdConnection)

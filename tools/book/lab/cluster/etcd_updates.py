@@ -14,10 +14,11 @@ from http.client import HTTPException
 from pathlib import Path
 from threading import Event, Thread
 
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members, mixed_witness
+from book.lab.cluster import mixed_witness
 from book.lab.cluster.etcds import EtcdConnection
-from book.lab.cluster.members import Member
 
 
 def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
@@ -26,7 +27,9 @@ def run(versions: Mapping[str, str], program: Path, etcdctl: str) -> list[str]:
         *ports, witness_port = members.free_ports(3)
         addresses = [members.Address(port) for port in ports]
         first, *later = versions
-        servers = etcds.of(Path(versions[first]), addresses, Path(name), "--snapshot-count", "500")
+        servers = stock_etcd.of(
+            Path(versions[first]), addresses, Path(name), "--snapshot-count", "500"
+        )
         witness = mixed_witness.witness_member(program, witness_port, servers[0], Path(name))
         scenario = mixed_witness.Scenario(witness, servers[0], servers[1], etcdctl)
         writer = _Writer(servers)

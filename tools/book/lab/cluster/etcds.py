@@ -1,60 +1,25 @@
-"""Obtains real etcd binaries, configures their members, and connects to their JSON gateway."""
+"""Obtains etcd of each supported version, and connects to its JSON gateway."""
 
 from __future__ import annotations
 
 import json
 import re
-import shutil
 from base64 import b64decode, b64encode
-from collections.abc import Sequence
 from pathlib import Path
 from typing import Any
 
+from book.cluster import stock_etcd
 from book.common import process, terminal
-from book.common.paths import BUILD
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.cluster.clients import KvConnection, Reply
 from book.lab.conformance import peers
-from weave import locks
 
-PACKAGES = ("etcd-server", "etcd-client")
-UNPACKED = BUILD / "conformance" / "debian"
 CLIENTS = peers.GO / "clients"
 MODULE = "go.etcd.io/etcd/server/v3"
 # These files pin the patch versions.
 GO_MOD_FILES = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
 VERSIONS = ("3.4", *GO_MOD_FILES)  # 3.4 comes from the system, if it has that version
 COMPACTION_INTERVAL = 50  # revisions
-
-
-def programs() -> tuple[str, str] | None:
-    """Returns the paths of etcd and etcdctl. If they are not installed, unpacks Debian's packages
-    into the build folder, because installing them would start a server."""
-    if installed := _programs_in(None):
-        return installed
-    folder = str(UNPACKED / "usr" / "bin")
-    # Checks run in parallel, and a program cannot be started while it is being unpacked.
-    with locks.exclusive(UNPACKED.with_suffix(".lock")):
-        if not _programs_in(folder) and shutil.which("apt-get"):
-            _unpack()
-        return _programs_in(folder)
-
-
-def _programs_in(path: str | None) -> tuple[str, str] | None:
-    etcd, etcdctl = (shutil.which(name, path=path) for name in ("etcd", "etcdctl"))
-    return (etcd, etcdctl) if etcd and etcdctl else None
-
-
-def _unpack() -> None:
-    """Unpacks into a temporary folder first, so that an interruption leaves no partial program."""
-    partial = UNPACKED.with_suffix(".partial")
-    for folder in (partial, UNPACKED):
-        shutil.rmtree(folder, ignore_errors=True)
-    partial.mkdir(parents=True)
-    process.run(["apt-get", "download", *PACKAGES], cwd=partial, timeout=120)
-    if all(process.run(["dpkg-deb", "-x", deb, partial]).ok for deb in partial.glob("*.deb")):
-        partial.rename(UNPACKED)
 
 
 def version_of(etcd: str | Path) -> str:
@@ -72,7 +37,7 @@ def build_from_source(version: str) -> str:
 
 def programs_for_version(version: str) -> tuple[Path, str]:
     """Returns etcd of one of the VERSIONS and Debian's etcdctl, or raises peers.Absent."""
-    found = programs()
+    found = stock_etcd.programs()
     if not found:
         raise peers.Absent("etcd is not installed, and its Debian package is unavailable")
     etcd, etcdctl = found
@@ -112,21 +77,6 @@ def release(version: str) -> dict[str, str]:
     """Builds etcd, etcdctl and etcdutl of one version, or raises peers.Absent."""
     tools = {name: tool(name, version) for name in ("etcdctl", "etcdutl")}
     return tools | {"etcd": build_from_source(version)}
-
-
-def of(
-    etcd: Path,
-    addresses: Sequence[members.Address],
-    folder: Path,
-    *flags: str,
-    names: Sequence[str] = (),
-) -> list[members.Member]:
-    """Configures members like `members.of`, and adds the advertised URLs, which etcd requires."""
-    found = members.of(etcd, addresses, folder, *flags, names=names)
-    for member in found:
-        member.command += ["--advertise-client-urls", member.client]
-        member.command += ["--initial-advertise-peer-urls", member.peer]
-    return found
 
 
 class EtcdConnection(KvConnection):

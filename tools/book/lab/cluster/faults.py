@@ -12,9 +12,9 @@ import time
 from collections.abc import Callable, Sequence
 from typing import Protocol
 
+from book.cluster.members import Member
 from book.lab.cluster import replacing
 from book.lab.cluster.disks import Disks
-from book.lab.cluster.members import Member
 from book.lab.cluster.network import Network
 
 ALL = 0.3  # the probability that a fault hits all members at once

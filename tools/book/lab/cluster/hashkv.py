@@ -8,10 +8,10 @@ import signal
 import tempfile
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
 from book.common import process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
 
 HISTORY = ROOT / "code" / "mvcc" / "hashes_test.hpp"
 BEGIN, END = 'R"(\n', ')"'
@@ -22,7 +22,7 @@ def with_etcd_hashes(etcd: str, etcdctl: str, history: list[str]) -> list[str]:
     REVISION`."""
     with tempfile.TemporaryDirectory(prefix="book-hashkv-") as name:
         [port] = members.free_ports(1)
-        [member] = etcds.of(Path(etcd), [members.Address(port)], Path(name))
+        [member] = stock_etcd.of(Path(etcd), [members.Address(port)], Path(name))
         try:
             member.start()
             return [_run_line(member.client, etcdctl, line) for line in history]

@@ -7,9 +7,9 @@ from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 
+from book.cluster.members import Member
 from book.lab.cluster import comparisons, invariants, mixed, users
 from book.lab.cluster.gateway import Failed, encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, Program, require, retry
 from book.lab.cluster.workload import Workload
 

@@ -1,16 +1,40 @@
-"""Provides the state for the page of `./book cluster --migrate`."""
+"""`./book cluster --migrate`: runs the test of a migration, and shows it on the cluster's page."""
 
 from __future__ import annotations
 
+import threading
+import time
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
-from book.common import terminal
-from book.lab.cluster import migration, revisions
+from book.cluster import revisions, show
+from book.cluster.members import Member
+from book.cluster.watching import Watch
+from book.common import ports, terminal
+from book.lab.cluster import etcds, migration, mixed
 from book.lab.cluster.gateway import Failed
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster
-from book.lab.cluster.watching import Watch
+from book.setup import install
+
+
+def run(version: str, port: int | None, optimised: bool = False) -> None:
+    """Migrates a temporary cluster. The page stays open until Ctrl-C."""
+    install.ensure("cluster-etcd")
+    etcd, etcdctl = etcds.for_command(version)
+    raftetcd = mixed.Program(show.build("raftetcd", optimised))
+    with suppress(KeyboardInterrupt), mixed.temporary(etcdctl) as cluster:
+        watch = MigrationWatch(cluster)
+        server = ports.open_at(port, show.PORT, partial(show.listen, watch))
+        threading.Thread(target=server.serve_forever, daemon=True).start()
+        show.announce_page(server.server_port)
+        watch.migration.round_trip(mixed.Program(etcd, version), raftetcd)
+        watch.announce(f"Back on etcd {version}, with every acknowledged write")
+        terminal.good(f"No violation: {watch.migration.load.summary()}.")
+        while True:
+            time.sleep(3600)
+    terminal.line()
+    terminal.line("All members have stopped, and their data is deleted.")
 
 
 class MigrationWatch(Watch):

@@ -20,12 +20,13 @@ from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import process
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import invariants, members
+from book.lab.cluster import invariants
 from book.lab.cluster.gateway import Failed, Gateway, Json, encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.pki import Authority
 
 T = TypeVar("T")

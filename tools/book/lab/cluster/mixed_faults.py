@@ -8,9 +8,10 @@ from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from book.lab.cluster import comparisons, etcds, mixed
+from book.cluster import stock_etcd
+from book.cluster.members import Address, Member
+from book.lab.cluster import comparisons, mixed
 from book.lab.cluster.gateway import Gateway
-from book.lab.cluster.members import Address, Member
 from book.lab.cluster.mixed import Program
 
 PROGRESS = "--watch-progress-notify-interval"
@@ -28,8 +29,10 @@ class Mix:
         self, raftetcd: Path, addresses: Sequence[Address], folder: Path, *flags: str
     ) -> list[Member]:
         """Configures the members of the mixed cluster. The arguments are those of `members.of`."""
-        etcd_members = etcds.of(self.etcd.path, addresses, folder, *self._flags_for_etcd(flags))
-        ours = etcds.of(raftetcd, addresses, folder, *flags, *comparisons.FLAGS)
+        etcd_members = stock_etcd.of(
+            self.etcd.path, addresses, folder, *self._flags_for_etcd(flags)
+        )
+        ours = stock_etcd.of(raftetcd, addresses, folder, *flags, *comparisons.FLAGS)
         return etcd_members[: self.count] + ours[self.count :]
 
     def verify(self, cluster: Sequence[Member], counts: Counter[str]) -> None:

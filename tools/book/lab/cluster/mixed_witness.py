@@ -13,11 +13,11 @@ from functools import partial
 from pathlib import Path
 from typing import Any
 
+from book.cluster import members, stock_etcd
+from book.cluster.members import Member
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
 from book.lab.cluster.etcds import EtcdConnection
-from book.lab.cluster.members import Member
 
 KEY_COUNT = 6000  # more than the 5,000 entries that etcd keeps behind a snapshot
 WRITERS = 64
@@ -47,7 +47,9 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
     with tempfile.TemporaryDirectory(prefix="book-seat-") as name:
         *ports, last_port = members.free_ports(3)
         addresses = [members.Address(port) for port in ports]
-        one, two = servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
+        one, two = servers = stock_etcd.of(
+            Path(etcd), addresses, Path(name), "--snapshot-count", "500"
+        )
         scenario = Scenario(witness_member(program, last_port, one, Path(name)), one, two, etcdctl)
         try:
             for member in servers:

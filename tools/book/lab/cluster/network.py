@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import os
 
+from book.cluster.members import Address
 from book.common import local_http, process
 from book.common.refusal import Refusal
-from book.lab.cluster.members import Address
 
 UNUSED_MAC = "02:00:00:00:00:00"
 NET = "198.18"  # reserved for benchmarks by RFC 2544, so no real host uses it

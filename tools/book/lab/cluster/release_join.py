@@ -9,9 +9,9 @@ from __future__ import annotations
 
 from functools import partial
 
+from book.cluster.members import Member
 from book.lab.cluster import invariants, mixed, users
 from book.lab.cluster.gateway import Failed
-from book.lab.cluster.members import Member
 from book.lab.cluster.migration import Migration
 from book.lab.cluster.mixed import Cluster, Program, require, retry
 

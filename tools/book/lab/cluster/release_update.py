@@ -15,13 +15,14 @@ from contextlib import closing, contextmanager, suppress
 from functools import partial
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import local_http, process
 from book.common.refusal import Refusal
-from book.lab.cluster import localhost, members
+from book.lab.cluster import localhost
 from book.lab.cluster.clients import KvConnection, Opener, Reply
 from book.lab.cluster.etcds import EtcdConnection
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import retry
 from weave.digests import digest
 

@@ -10,9 +10,9 @@ import time
 from collections.abc import Sequence
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster import members
-from book.lab.cluster.members import Member
 
 JOINS = ("--initial-cluster-state", "existing")
 TIMEOUT_SECONDS = 30.0

@@ -16,7 +16,7 @@ from itertools import groupby
 from typing import Any
 from urllib.parse import urlsplit
 
-from book.lab.cluster.members import Member
+from book.cluster.members import Member
 
 EVERY_KEY = {"key": "AA==", "range_end": "AA=="}
 NETWORK_ERRORS = (OSError, ValueError, http.client.HTTPException)

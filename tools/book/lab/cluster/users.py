@@ -6,9 +6,9 @@ from collections.abc import Sequence
 from functools import partial
 from itertools import permutations
 
+from book.cluster.members import Member
 from book.lab.cluster import bolt, invariants, workload
 from book.lab.cluster.gateway import Failed, Gateway, Json, encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, require, retry
 
 BUCKETS = ("auth", "authUsers", "authRoles")

@@ -8,8 +8,9 @@ import tempfile
 import time
 from pathlib import Path
 
+from book.cluster import members, stock_etcd
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members, mixed_witness
+from book.lab.cluster import mixed_witness
 
 
 def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
@@ -17,7 +18,7 @@ def run(etcd: str, program: Path, etcdctl: str) -> list[str]:
     with tempfile.TemporaryDirectory(prefix="book-witness-") as name:
         *ports, witness_port = members.free_ports(5)
         addresses = [members.Address(port) for port in ports]
-        servers = etcds.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
+        servers = stock_etcd.of(Path(etcd), addresses, Path(name), "--snapshot-count", "500")
         one, two, lagging, empty = servers
         witness = mixed_witness.witness_member(program, witness_port, one, Path(name))
         scenario = mixed_witness.Scenario(witness, one, two, etcdctl)

@@ -11,10 +11,10 @@ from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager, suppress
 from functools import partial
 
+from book.cluster.members import Member
 from book.lab.cluster import invariants, mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS, Failed, Gateway, Json, decode, encode
 from book.lab.cluster.invariants import Write
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Cluster, require, retry
 from book.lab.cluster.stream_clients import Findings, LeaseHolder, Watcher
 

@@ -15,10 +15,11 @@ from functools import partial
 from pathlib import Path
 from typing import TypeVar
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import local_http
-from book.lab.cluster import members, mixed
+from book.lab.cluster import mixed
 from book.lab.cluster.gateway import NETWORK_ERRORS
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Program
 from book.lab.differential import states
 from book.lab.differential.client import TIMEOUT, Client, Reply

@@ -10,10 +10,11 @@ from dataclasses import dataclass, field, replace
 from itertools import count
 from pathlib import Path
 
+from book.cluster import members
 from book.common import process, terminal
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members
+from book.lab.cluster import etcds
 from book.lab.cluster.mixed import Program
 from book.lab.differential import episodes, generator, playing
 from book.lab.differential.cluster import COMPARISON_FLAG, Programs

@@ -11,10 +11,10 @@ import time
 from contextlib import ExitStack
 from pathlib import Path
 
+from book.cluster import members
 from book.common import terminal
 from book.common.paths import ROOT, shown, typed
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.kubernetes import binaries
 from book.lab.kubernetes.control_plane import DEPLOYMENT, ControlPlane
 from book.lab.kubernetes.directory import DEFAULT_PORT, PORTS, Directory, member_ports

@@ -12,8 +12,8 @@ from collections.abc import Sequence
 from contextlib import closing
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster.members import Member
 from book.lab.cluster.pki import RSA, Authority
 from book.lab.kubernetes.binaries import Binaries
 from book.lab.kubernetes.https import Connection, Json

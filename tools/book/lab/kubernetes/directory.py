@@ -10,9 +10,9 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path
 
+from book.cluster.members import Member
 from book.common.paths import PRACTICE, shown, typed
 from book.common.refusal import Refusal
-from book.lab.cluster.members import Member
 from book.lab.kubernetes.store import SIZE
 from weave.locks import try_lock
 

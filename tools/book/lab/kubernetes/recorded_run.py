@@ -11,8 +11,8 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from urllib.parse import quote
 
+from book.cluster import members
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.kubernetes import control_plane, proxy
 from book.lab.kubernetes.binaries import Binaries
 from book.lab.kubernetes.control_plane import CORE, DEPLOYMENT, DEPLOYMENTS, WEB, ControlPlane

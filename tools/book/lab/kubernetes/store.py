@@ -9,12 +9,12 @@ from collections.abc import Callable, Sequence
 from contextlib import closing
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Address, Member
 from book.common import polling
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Address, Member
 from book.lab.cluster.pki import Authority
 from book.lab.kubernetes.https import Connection, Json, Response
 

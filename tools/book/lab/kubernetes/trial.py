@@ -10,9 +10,9 @@ from contextlib import ExitStack, closing, contextmanager, suppress
 from dataclasses import dataclass, field
 from pathlib import Path
 
+from book.cluster import members
 from book.common import process
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.kubernetes import invariants, workload
 from book.lab.kubernetes.binaries import Binaries
 from book.lab.kubernetes.control_plane import (

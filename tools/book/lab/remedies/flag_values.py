@@ -18,8 +18,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
+from book.cluster.members import Address, Member
 from book.common.paths import ROOT
-from book.lab.cluster.members import Address, Member
 from book.lab.remedies.remedy_sandbox import TIMEOUT, Sandbox, require
 from weave.pages import flags
 from weave.pages.flags import Flag

@@ -11,12 +11,12 @@ import signal
 from collections.abc import Callable
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import process
 from book.common.paths import ROOT
 from book.lab.api import running
-from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.replacing import JOINS
 from book.lab.remedies.remedy_sandbox import (
     KEYS,

@@ -9,10 +9,11 @@ import shutil
 import signal
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import process
 from book.lab.api import running
-from book.lab.cluster import members, replacing
-from book.lab.cluster.members import Member
+from book.lab.cluster import replacing
 from book.lab.cluster.replacing import JOINS
 from book.lab.remedies.remedy_sandbox import (
     KEYS,

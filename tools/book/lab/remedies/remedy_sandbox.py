@@ -9,11 +9,11 @@ import signal
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.common import polling, process
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.replacing import JOINS
 from weave.digests import digest
 

@@ -14,9 +14,9 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from book.cluster import members
 from book.common import polling, process
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.cluster.pki import Authority
 
 MANAGER = Path(__file__).with_name("service.sh")

@@ -14,9 +14,9 @@ import pytest
 import typer
 
 from book.cli import app
+from book.cluster import members
 from book.common.paths import PRACTICE_VARIABLE, ROOT
 from book.common.refusal import Refusal
-from book.lab.cluster import members
 from book.lab.kubernetes.directory import PORTS
 from book.tests.cli import rows
 from book.tests.cli.table import WALKTHROUGHS, WITHOUT_ROW

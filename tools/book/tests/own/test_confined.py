@@ -10,15 +10,15 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import notices
 from book.common import polling
-from book.lab.cluster import notices
 from book.own import confined
 
 MAX_SECONDS = 120
 # Starts three stuck members as `own run` does, and prints their process IDs.
 COMMAND = """
 import pathlib, sys
-from book.lab.cluster import members
+from book.cluster import members
 from book.own import cluster, folder
 from weave import story
 path = pathlib.Path(sys.argv[1])

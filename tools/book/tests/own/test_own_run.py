@@ -6,8 +6,8 @@ from unittest.mock import MagicMock
 
 import pytest
 
+from book.cluster import members, show
 from book.common.refusal import Refusal
-from book.lab.cluster import members, show
 from book.own import cluster, driver, watching
 from book.own.folder import Folder
 from weave import story

@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members, show
 from book.common import ports
 from book.common.refusal import Refusal
-from book.lab.cluster import members, show
 from book.serving import reading, server
 from book.serving.live import LiveSite
 from book.setup import install

@@ -14,9 +14,9 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members, stock_etcd
 from book.common import polling, process
 from book.common.paths import ROOT
-from book.lab.cluster import etcds, members
 from weave import processes
 from weave.pages import rst, shell, typist
 from weave.pages.terminal import Command
@@ -26,7 +26,7 @@ PROMPT = shell.Launch().prompt
 
 @pytest.fixture(scope="module")
 def programs() -> tuple[str, str]:
-    return etcds.programs() or pytest.skip("etcd is unavailable")
+    return stock_etcd.programs() or pytest.skip("etcd is unavailable")
 
 
 @contextmanager
@@ -46,7 +46,7 @@ def enter(terminal: typist.Terminal, text: str, *output: str) -> str:
 def test_the_readers_settings_cannot_reach_another_cluster(
     programs: tuple[str, str], tmp_path: Path
 ) -> None:
-    [other] = etcds.of(Path(programs[0]), members.free_addresses(1), tmp_path / "other")
+    [other] = stock_etcd.of(Path(programs[0]), members.free_addresses(1), tmp_path / "other")
     url, home = other.client, tmp_path / "home"
     redirected = f"{programs[1]} --endpoints {url}"
     start_up = f"export ETCDCTL_ENDPOINTS={url} client_a={url}\nalias etcdctl='{redirected}'\n"

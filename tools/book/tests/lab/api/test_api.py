@@ -1,8 +1,8 @@
 """Tests which differences the comparisons with etcd ignore, and which they report."""
 
+from book.cluster import revisions
 from book.lab.api import commands, go_tests, histories
 from book.lab.api.requests import Requests
-from book.lab.cluster import revisions
 
 
 def test_the_member_id_is_ignored_but_the_revision_is_not():

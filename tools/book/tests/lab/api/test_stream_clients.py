@@ -4,8 +4,8 @@ import random
 
 import pytest
 
+from book.cluster.revisions import lease_shown
 from book.lab.api.robustness import Report
-from book.lab.cluster.revisions import lease_shown
 from book.lab.cluster.stream_clients import Findings, LeaseHolder, Watcher
 
 

@@ -6,8 +6,9 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
 from book.common.refusal import Refusal
-from book.lab.cluster import comparisons, members
+from book.lab.cluster import comparisons
 
 
 @pytest.fixture

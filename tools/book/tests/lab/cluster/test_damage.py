@@ -8,10 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster.members import Member
 from book.common.refusal import Refusal
 from book.lab.cluster import damage, data_files
 from book.lab.cluster.data_files import ENTRY, STATE, Content, DiskFault
-from book.lab.cluster.members import Member
 
 
 def record(kind: int) -> bytes:

@@ -7,8 +7,9 @@ from types import SimpleNamespace
 
 import pytest
 
+from book.cluster import members
 from book.common.refusal import Refusal
-from book.lab.cluster import endurance, members
+from book.lab.cluster import endurance
 from book.lab.cluster.clients import Client, KvConnection, Reply
 
 

@@ -8,8 +8,9 @@ import pytest
 from typer.testing import CliRunner
 
 from book.cli import app
+from book.cluster import members
 from book.common.refusal import Refusal
-from book.lab.cluster import comparisons, endurance, members, mixed
+from book.lab.cluster import comparisons, endurance, mixed
 from book.lab.cluster.gateway import Failed
 from book.lab.cluster.migration_page import status_shown
 from book.lab.cluster.mixed_faults import Mix

@@ -6,9 +6,9 @@ import json
 
 import pytest
 
+from book.cluster.members import Member
 from book.common.refusal import Refusal
 from book.lab.cluster import replacing
-from book.lab.cluster.members import Member
 
 PEER = "http://127.0.0.1:2380"
 REFUSES = "raftkv: one has been a member before, and one has no log"

@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster.members import Member
 from book.common.refusal import Refusal
-from book.lab.cluster.members import Member
 from book.lab.cluster.mixed import Program
 from book.lab.differential import cluster, episodes, generator, playing, runs, states
 from book.lab.differential.client import Reply

@@ -7,9 +7,9 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
 from book.common import terminal
 from book.common.paths import ROOT
-from book.lab.cluster import members
 from book.lab.kubernetes import binaries
 from book.lab.kubernetes.directory import Directory
 

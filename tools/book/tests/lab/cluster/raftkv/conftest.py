@@ -11,10 +11,10 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
+from book.cluster.members import Address, Member
 from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
-from book.lab.cluster import members
-from book.lab.cluster.members import Address, Member
 
 
 @pytest.fixture(scope="session")

@@ -7,10 +7,10 @@ from contextlib import closing, suppress
 
 import pytest
 
+from book.cluster import members
 from book.common import process
 from book.cpp import shared_build
 from book.cpp.stage_trees import stage_tree
-from book.lab.cluster import members
 from book.lab.cluster.clients import KvConnection
 from book.lab.cluster.etcds import EtcdConnection
 from book.lab.cluster.gateway import NETWORK_ERRORS

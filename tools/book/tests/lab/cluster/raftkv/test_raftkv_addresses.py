@@ -8,9 +8,10 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
+from book.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
 from book.common import process
-from book.lab.cluster import endurance, members
-from book.lab.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
+from book.lab.cluster import endurance
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]

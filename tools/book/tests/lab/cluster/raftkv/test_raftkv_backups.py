@@ -9,9 +9,10 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
+from book.cluster.members import TIMEOUT_SECONDS, Address, Member, request
 from book.common import process
-from book.lab.cluster import endurance, members
-from book.lab.cluster.members import TIMEOUT_SECONDS, Address, Member, request
+from book.lab.cluster import endurance
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]

@@ -8,10 +8,11 @@ from collections.abc import Callable
 
 import pytest
 
+from book.cluster import members
+from book.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
 from book.common import process
 from book.common.paths import ROOT
-from book.lab.cluster import endurance, members, replacing
-from book.lab.cluster.members import TIMEOUT_SECONDS, Member, request, wait_until
+from book.lab.cluster import endurance, replacing
 from book.lab.cluster.replacing import JOINS
 
 NewMembers = Callable[..., list[Member]]

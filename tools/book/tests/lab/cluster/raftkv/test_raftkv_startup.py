@@ -12,9 +12,10 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members
+from book.cluster.members import Address, Member
 from book.common import process
-from book.lab.cluster import endurance, members
-from book.lab.cluster.members import Address, Member
+from book.lab.cluster import endurance
 
 NewMembers = Callable[..., list[Member]]
 

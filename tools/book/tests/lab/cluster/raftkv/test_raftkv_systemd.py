@@ -8,8 +8,8 @@ from pathlib import Path
 
 import pytest
 
-from book.lab.cluster import members
-from book.lab.cluster.members import Member
+from book.cluster import members
+from book.cluster.members import Member
 
 NewMembers = Callable[..., list[Member]]
 

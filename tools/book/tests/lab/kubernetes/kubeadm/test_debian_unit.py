@@ -6,10 +6,10 @@ import socket
 import uuid
 from contextlib import suppress
 
+from book.cluster import members
+from book.cluster.members import Member
 from book.lab.api.running import post
-from book.lab.cluster import members
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.lab.kubernetes.store import wait_for, without_etcd_variables
 
 # An /etc/default/etcd in which an operator has set the URLs and uncommented some defaults.

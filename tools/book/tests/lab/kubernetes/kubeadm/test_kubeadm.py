@@ -15,9 +15,9 @@ from pathlib import Path
 
 import pytest
 
-from book.lab.cluster import members
+from book.cluster import members
+from book.cluster.members import Member
 from book.lab.cluster.gateway import encode
-from book.lab.cluster.members import Member
 from book.lab.cluster.pki import RSA, Authority
 from book.lab.kubernetes.https import NETWORK_ERRORS, Connection, Json, Response
 from book.lab.kubernetes.store import wait_for, without_etcd_variables

@@ -9,8 +9,8 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import Any
 
+from book.cluster.members import Member
 from book.common import local_http
-from book.lab.cluster.members import Member
 
 ROWS = 8
 MAX_CHARACTERS = 80  # the most characters of a key or a value that the page shows

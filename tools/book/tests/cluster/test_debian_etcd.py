@@ -5,6 +5,7 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import stock_etcd
 from book.common.refusal import Refusal
 from book.lab.cluster import etcds
 
@@ -25,13 +26,13 @@ def calls(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path))
     monkeypatch.setenv("CALLS", str(tmp_path / "calls"))
     monkeypatch.setenv("STATUS", "0")
-    monkeypatch.setattr(etcds, "UNPACKED", tmp_path / "debian")
+    monkeypatch.setattr(stock_etcd, "UNPACKED", tmp_path / "debian")
     return tmp_path / "calls"
 
 
 def test_concurrent_callers_share_one_download(calls):
     with ThreadPoolExecutor(4) as pool:
-        found = set(pool.map(lambda _: etcds.programs(), range(4)))
+        found = set(pool.map(lambda _: stock_etcd.programs(), range(4)))
     assert [Path(path).name for path in found.pop()] == ["etcd", "etcdctl"]
     assert not found
     assert calls.read_text() == "call\n"
@@ -39,9 +40,9 @@ def test_concurrent_callers_share_one_download(calls):
 
 def test_programs_from_a_failed_unpacking_are_not_used(calls, monkeypatch):
     monkeypatch.setenv("STATUS", "2")
-    assert etcds.programs() is None
+    assert stock_etcd.programs() is None
     monkeypatch.setenv("STATUS", "0")
-    assert etcds.programs() is not None
+    assert stock_etcd.programs() is not None
     assert calls.read_text() == "call\ncall\n"
 
 

@@ -11,8 +11,8 @@ from pathlib import Path
 
 import pytest
 
+from book.cluster import members, show
 from book.common import local_http, process
-from book.lab.cluster import members, show
 
 
 class Handler(BaseHTTPRequestHandler):
@@ -45,7 +45,7 @@ def run_python(code: str) -> str:
 
 def test_a_request_to_a_member_is_direct(port: int) -> None:
     code = f"""
-from book.lab.cluster import members
+from book.cluster import members
 member = members.Member("one", None, members.Address({port}).client, "", [])
 print(members.request(member, "GET", "/status"))
 """

@@ -13,12 +13,11 @@ from functools import partial
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
 
+from book.cluster import members
+from book.cluster.watching import Watch
 from book.common import local_http, ports, terminal
 from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
-from book.lab.cluster import etcds, members, mixed
-from book.lab.cluster.migration_page import MigrationWatch
-from book.lab.cluster.watching import Watch
 from book.scenes import colours, drawing
 from book.setup import install
 
@@ -55,7 +54,7 @@ def run(
     watch = Watch([], use_etcd)
     server = ports.open_at(port, PORT, partial(listen, watch))
     install.ensure("cluster-etcd" if use_etcd else "cluster")
-    program = _build("raftetcd" if use_etcd else "raftkv", optimised)
+    program = build("raftetcd" if use_etcd else "raftkv", optimised)
     cluster = members.of(program, [*map(members.Address, client_ports)], folder.resolve())
     watch.members = cluster
     try:
@@ -73,26 +72,7 @@ def run(
     terminal.line(f"All members have stopped. Their data is in {shown(folder)}.")
 
 
-def migrate(version: str, port: int | None, optimised: bool = False) -> None:
-    """Implements `./book cluster --migrate`. The page stays open until Ctrl-C."""
-    install.ensure("cluster-etcd")
-    etcd, etcdctl = etcds.for_command(version)
-    raftetcd = mixed.Program(_build("raftetcd", optimised))
-    with suppress(KeyboardInterrupt), mixed.temporary(etcdctl) as cluster:
-        watch = MigrationWatch(cluster)
-        server = ports.open_at(port, PORT, partial(listen, watch))
-        threading.Thread(target=server.serve_forever, daemon=True).start()
-        _announce_page(server.server_port)
-        watch.migration.round_trip(mixed.Program(etcd, version), raftetcd)
-        watch.announce(f"Back on etcd {version}, with every acknowledged write")
-        terminal.good(f"No violation: {watch.migration.load.summary()}.")
-        while True:
-            time.sleep(3600)
-    terminal.line()
-    terminal.line("All members have stopped, and their data is deleted.")
-
-
-def _build(name: str, optimised: bool) -> Path:
+def build(name: str, optimised: bool) -> Path:
     with terminal.Step(f"Building {name}") as step:
         if optimised:
             return members.program(name, step.at)
@@ -126,7 +106,7 @@ def _with_etcdctl(cluster: list[members.Member]) -> list[str]:
     ]
 
 
-def _announce_page(port: int) -> None:
+def announce_page(port: int) -> None:
     terminal.line()
     terminal.line(f"Watch the cluster at http://127.0.0.1:{port}/   (press Ctrl-C to stop)", "bold")
     terminal.line()
@@ -137,7 +117,7 @@ def print_curl_instructions(cluster: list[members.Member], port: int, can_commit
 
 
 def _print_instructions(cluster: list[members.Member], port: int, lines: list[str]) -> None:
-    _announce_page(port)
+    announce_page(port)
     for text in lines:
         terminal.line(f"  {text}")
     terminal.line()

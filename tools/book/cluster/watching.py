@@ -12,9 +12,9 @@ from dataclasses import asdict, replace
 from itertools import accumulate
 from typing import Any
 
-from book.lab.cluster import notices, revisions
-from book.lab.cluster.members import Member
-from book.lab.cluster.notices import Notice
+from book.cluster import notices, revisions
+from book.cluster.members import Member
+from book.cluster.notices import Notice
 
 ROWS = 24  # the number of rows in the message diagram
 LOST_AFTER_MICROSECONDS = 500_000  # a message that is not delivered within this time counts as lost

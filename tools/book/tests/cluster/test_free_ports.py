@@ -1,6 +1,6 @@
 """Tests that members which have not started yet never get the same port."""
 
-from book.lab.cluster import members
+from book.cluster import members
 
 
 def test_no_port_is_handed_out_twice():

@@ -4,8 +4,8 @@ from pathlib import Path
 
 import pytest
 
-from book.lab.cluster import members, notices
-from book.lab.cluster.watching import Watch
+from book.cluster import members, notices
+from book.cluster.watching import Watch
 
 
 @pytest.fixture

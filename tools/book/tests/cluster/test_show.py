@@ -10,9 +10,9 @@ import pytest
 from typer.testing import CliRunner
 
 from book.cli import app
+from book.cluster import members, show
 from book.common.refusal import Refusal
 from book.cpp import programs
-from book.lab.cluster import members, show
 from book.setup import apt, install, needs
 
 

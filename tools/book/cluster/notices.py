@@ -6,7 +6,7 @@ import signal
 from contextlib import suppress
 from dataclasses import dataclass
 
-from book.lab.cluster.members import Member
+from book.cluster.members import Member
 
 MAX_LOG_LINES = 6  # shown per member
 MAX_LOG_BYTES = 4000  # read from the end of a log

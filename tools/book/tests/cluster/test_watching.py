@@ -5,8 +5,8 @@ from __future__ import annotations
 import time
 from pathlib import Path
 
-from book.lab.cluster import members
-from book.lab.cluster.watching import Watch
+from book.cluster import members
+from book.cluster.watching import Watch
 
 
 def watch(*events: dict[str, object]) -> Watch:
