@@ -32,8 +32,8 @@ def record(
         played = plays[run, attempt] = story_program.play(where, tests[run], active)
         if problem := _problem(played, harm, plays[run, ""]):
             details = "\n".join([*played.lines, *played.failures])
-            what = f"{source.name}: {run or 'the story'} with {attempt or 'the real code'}"
-            raise Refusal(f"{what} {problem}:\n{details}", "correct the story or the code")
+            what = f"{source.name}: {run or 'the example'} with {attempt or 'the real code'}"
+            raise Refusal(f"{what} {problem}:\n{details}", "correct the example or the code")
 
     for run in tests:
         play(run)
@@ -65,7 +65,7 @@ def _recording(plays: Plays) -> str:
             if kind == "VALUES":
                 values.setdefault(name, {"line": first, "cases": []})["cases"].append(case)
             elif pictures.setdefault(name, first) is not first:
-                raise Refusal(f"the story draws {name} twice", "give each diagram its own name")
+                raise Refusal(f"the example draws {name} twice", "give each diagram its own name")
 
     def table(records: dict[str, Any]) -> str:
         rows = (json.dumps({k: v}, ensure_ascii=False)[1:-1] for k, v in records.items())

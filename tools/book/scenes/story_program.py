@@ -210,7 +210,7 @@ def instrumented(
         lines[file][found[0]] = f"{call}\n{line}" if "before" in fields else f"{line}\n{call}"
     for attempt in attempts:
         if attempt.symbol.file not in lines:
-            raise Refusal(f"the story does not use {attempt.symbol.file}", "include its header")
+            raise Refusal(f"the example does not use {attempt.symbol.file}", "include its header")
         _add_attempt(lines[attempt.symbol.file], attempt)
     texts = {name: "\n".join(text) for name, text in lines.items()}
     return {n: t if t == tree[n] else f'#include "executed.hpp"\n{t}' for n, t in texts.items()}

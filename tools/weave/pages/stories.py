@@ -58,6 +58,6 @@ def _record(root: Path, slug: str, kind: str, name: str) -> dict[str, Any]:
     except (OSError, ValueError, KeyError):
         raise WeaveError(file, None, "the recording is missing or damaged", remedy) from None
     if name not in records:
-        problem = f"the story records no {kind} named {name}"
+        problem = f"the example records no {kind} named {name}"
         raise WeaveError(file, None, problem, did_you_mean(name, records, remedy))
     return dict(records[name])

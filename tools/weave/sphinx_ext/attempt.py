@@ -25,7 +25,7 @@ class StoryDirective(base.WeaveDirective):
     @property
     def slug(self) -> str:
         if self.chapter is None:
-            raise WeaveError("", None, f"{self.name} needs a story", "use it in a chapter")
+            raise WeaveError("", None, f"{self.name} needs an example", "use it in a chapter")
         return self.chapter.slug
 
     def attempt(self, name: str) -> attempts.Attempt:
