@@ -105,9 +105,16 @@ def place(tell: cmake.Tell | None = None) -> None:
 def _licenses() -> str:
     """The module links the same C and C++ libraries as the exercises, and the JSON library."""
     own = (FOLDER / "licenses.txt").read_text(encoding="utf-8")
-    sections = (objects.SCRIPTS / "licenses.txt").read_text(encoding="utf-8").split(RULE)
-    llvm, libc = (section.split("\n\n", 1)[1] for section in sections[1:3])
+    shared = (objects.SCRIPTS / "licenses.txt").read_text(encoding="utf-8")
+    llvm, libc = license_of("libc++abi", shared), license_of("wasi-libc", shared)
     return RULE.join([own, f"libc++, libc++abi and compiler-rt\n\n{llvm}", f"wasi-libc\n\n{libc}"])
+
+
+def license_of(name: str, licenses: str) -> str:
+    """Returns the text of the one section of `licenses` whose heading has `name`."""
+    sections = (section.partition("\n\n") for section in licenses.split(RULE)[1:])
+    [text] = [text for heading, _, text in sections if name in heading]
+    return text
 
 
 def _tree() -> dict[str, str]:
