@@ -16,7 +16,7 @@ const Extras kLegend{.legend = {{.text = "in the unstable log", .look = "waiting
 std::vector<Fact> meaning(const Message& m) {
   if (m.type == MsgAppResp) return {fact("MsgAppResp", m.index), fact("to node", m.to)};
   EXPECT_EQ(m.type, MsgStorageAppendResp);
-  return {fact("write report", entryId(m.index, m.logTerm)), fact("from term", m.term)};
+  return {fact("write report", entryId(m.index, m.logTerm))};
 }
 
 // Returns a queue of at most one message, drawn at the index that the message names.
@@ -53,16 +53,21 @@ struct OneReady : testing::Test, Cluster<Node> {
     return result;
   }
 
-  void commitElevenEntries() {
+  // Starts a cluster that node 1 leads. The messages with entry 11 are still in flight.
+  void proposeElevenEntries(const std::vector<NodeId>& voters) {
     nodes.clear();
     network.clear();
-    for (const NodeId id : {1, 2, 3}) add({.id = id}, {1, 2, 3});
+    for (const NodeId id : voters) add({.id = id}, voters);
     local(1, MsgHup);
     for (Index index = 2; index <= 11; ++index) {
       settle();
       propose(1);
       write(1);
     }
+  }
+
+  void commitElevenEntries() {
+    proposeElevenEntries({1, 2, 3});
     roundTrip(1, 2);
     EXPECT_EQ(take(1, 2).commit, 11);  // Node 2 misses the announcement.
     settle();
@@ -86,11 +91,10 @@ struct OneReady : testing::Test, Cluster<Node> {
     node(1).raw.advance(rd);
     EXPECT_EQ(node(1).raw.progress().at(1).match(), 12);
     EXPECT_EQ(log(1).committed(), 11);
-    story.draw(
-        "leader",
-        {before.under("Before the advance"), queue("stepsOnAdvance_", {steps.at(0)}),
-         queue("", {steps.at(1)}), leader().under("After the advance")},
-        kLegend);
+    story.draw("leader",
+               {before.under("Before the advance"), queue("own promise", {steps.at(0)}),
+                leader().under("After the advance")},
+               kLegend);
   }
 
   void processOnTheFollower() {
@@ -137,7 +141,8 @@ struct OneReady : testing::Test, Cluster<Node> {
     local(3, MsgHup);
     step(take(3, 2));
     node(2).save(first);
-    story.draw("stale", {follower(), waiting(), disk()}, kLegend);
+    const Row report = waiting().with({fact("from term", stepsOnAdvanceOf(raw)[0].term)});
+    story.draw("stale", {follower(), report, disk()}, kLegend);
     raw.advance(first);
     EXPECT_EQ(log(2).unstable().offset(), 12);
 
@@ -163,7 +168,8 @@ struct OneReady : testing::Test, Cluster<Node> {
               (raft::HardState{.term = 2, .vote = 1, .commit = 11}));
   }
 
-  // Step 4's deliberate bug would put both jobs into the first Ready.
+  // The deliberate bug that counts the leader's copy at once would put both jobs into
+  // the first Ready.
   void proposeOnASingleNode() {
     nodes.clear();
     add({.id = 1}, {1});
@@ -250,6 +256,7 @@ struct Example : OneReady {
   int actionsLeft = 0;
   std::string lastAction;
   bool isConfirmed = false;
+  std::vector<Message> lateReports;
 
   void done(Node& node, const auto&... action) {
     lastAction = text("node ", node.raw.id(), " ", action...);
@@ -348,6 +355,35 @@ struct Example : OneReady {
     step(m);
     say("node 2 receives entry ", m.entries.at(0).index);
   }
+
+  // Processes a Ready of node 2, but keeps its write report from the core.
+  void writeWithLateReport() {
+    RawNode& raw = node(2).raw;
+    const Ready rd = raw.ready();
+    node(2).save(rd);
+    std::ranges::move(std::exchange(raw.stepsOnAdvance_, {}),
+                      std::back_inserter(lateReports));
+    sendMessages(node(2), rd);
+    raw.advance(rd);
+  }
+
+  // Lets a node campaign until nodes 4 and 5 elect it. All other messages are lost.
+  void electWithoutNode2(NodeId id) {
+    while (roleOf(node(id).raft) != "leader") {
+      network.clear();
+      local(id, MsgHup);
+      roundTrip(id, 4);
+      roundTrip(id, 5);
+    }
+    take(id, 2);  // the vote request
+  }
+
+  void sayEntry12(const std::string& event) {
+    std::string line = text("term ", node(2).raw.term(), ": ", event);
+    line.resize(42, ' ');
+    say(line, entryId(12, *log(2).term(12)), "    ",
+        entryId(12, *node(2).storage->term(12)));
+  }
 };
 
 TEST_F(Example, FieldOrder) {  // shows harm
@@ -369,6 +405,20 @@ TEST_F(Example, EntriesFirst) {
   EXPECT_EQ(log(2).committed(), 12) << "The node must catch up after its restart.";
   EXPECT_EQ(node(2).storage->lastIndex(), 12)
       << "The committed entry must be on its disk.";
+}
+
+TEST_F(Example, OwnCopy) {
+  proposeElevenEntries({1, 2, 3});
+  settle();
+  propose(1);
+  write(1);
+  say("node 1 writes entry ", node(1).storage->lastIndex(), ", sends it, and advances");
+  say("node 2 writes and acknowledges entry ", roundTrip(1, 2).index);
+  const auto progress = node(1).raw.progress();
+  const auto counted = std::ranges::count_if(
+      progress, [](const auto& each) { return each.second.match() == 12; });
+  say("node 1 counts ", counted, " of 3 disks; commit index ", log(1).committed());
+  EXPECT_EQ(log(1).committed(), 12) << "The leader's copy and node 2's are a quorum.";
 }
 
 TEST_F(Example, DuringWrite) {
@@ -399,6 +449,37 @@ TEST_F(Example, DuringWrite) {
                        {.from = 3, .to = 7, .text = "12 and 13", .look = "waiting"},
                        {.from = 7, .to = 12, .text = "empty", .look = "bad"}}}},
             {.arrows = {{.from = 7, .to = 7, .text = "advance", .rows = {1, 2}}}});
+}
+
+// Plays an application whose writes overlap: node 2 starts each write before the core
+// has the report of the previous write.
+TEST_F(Example, OverlappingWrites) {
+  proposeElevenEntries({1, 2, 3, 4, 5});
+  settle();
+  say("entry 12 on node 2                        in log   on disk");
+  propose(1);
+  write(1);
+  step(take(1, 2));
+  writeWithLateReport();
+  sayEntry12("node 1 sends 12/t1; write 1 ends");
+
+  electWithoutNode2(3);
+  step(take(3, 2));
+  writeWithLateReport();
+  sayEntry12("node 3 sends 12/t2; write 2 ends");
+
+  node(1).restart();
+  electWithoutNode2(1);
+  step(take(1, 2));  // Node 2 rejects the probe, because it has 12/t2.
+  writeWithLateReport();
+  deliver(2, 1);
+  step(take(1, 2));
+  node(2).raw.ready();  // This write does not end during the run.
+  sayEntry12("node 1 sends 12/t1 again");
+
+  step(lateReports.at(0));
+  sayEntry12("the report of write 1 arrives");
+  EXPECT_EQ(*log(2).term(12), 1) << "A late report must not change the log.";
 }
 
 TEST_F(Example, NewTerm) {
