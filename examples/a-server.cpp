@@ -413,11 +413,12 @@ TEST_F(Example, Snapshot) {
   limits_.snapshotCount = 4;
   start();
   stallAfterMilk();
-  say("a snapshot is requested at index ", up_[1].driver->newestSnapshot_.index);
+  say("a snapshot is requested at index ", up_[1].member->handedOver());
   Row committed = listRow("committed", 2).under("When the snapshot is requested");
   committed.above = {pointer("handedOver", up_[1].member->handedOver())};
   const Row before = listRow("application", 1);
   resumeApplication();
+  EXPECT_FALSE(up_[1].driver->maintain());  // Server calls it about once a second.
   sayProgress(1);
   restart(1);
   passSeconds(5);
