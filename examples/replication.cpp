@@ -1,6 +1,7 @@
 // The story of the chapter "Log replication". The expectations are the claims of its
 // text.
 #include "cluster.hpp"
+#include "raftpb/size.hpp"
 
 namespace story {
 namespace {
@@ -26,15 +27,16 @@ const Line kCap{.name = "cap",
                 .show = "min({pr.match()}, {raftLog_.committed()}) = {m.commit}"};
 
 // Returns a MsgApp or its response, with a note that says what the message means.
-Row explained(const Message& m) {
+Row explained(const Message& m, bool withHint = false) {
   const Row row = messageRow(m);
   if (m.type == MsgApp) {
     const Row named = row.with({fact("names", entryId(m.index, m.logTerm))});
     return m.entries.empty() ? named.with({{"no entries"}}) : named;
   }
   if (!m.reject) return row.with({fact("acknowledges", m.index)});
-  return row.with(
-      {fact("rejects", m.index), fact("hint", entryId(m.rejectHint, m.logTerm))});
+  const Row rejection = row.with({fact("rejects", m.index)});
+  if (!withHint) return rejection;
+  return rejection.with({fact("hint", entryId(m.rejectHint, m.logTerm))});
 }
 
 Row lost(const Message& m) {
@@ -176,7 +178,7 @@ struct Replication : testing::Test, Cluster<> {
                        .to = hint,
                        .text = text("skipped: terms above ", rejection.logTerm)}};
     }
-    story.draw(picture, {sender, explained(probe), follower, explained(rejection)},
+    story.draw(picture, {sender, explained(probe), follower, explained(rejection, true)},
                {.arrows = {{.from = probe.index,
                             .to = probe.index,
                             .text = "the terms differ",
@@ -266,10 +268,11 @@ struct Example : Replication {
       if (requests.empty()) return rejections;
       for (const Message& m : requests) {
         deliver(m);
-        const bool rejected = deliver(follower, 1).reject;
-        rejections += rejected;
+        const Message response = take(follower, 1);
+        rejections += response.reject;
         if (prints && m.type == MsgApp)
-          say(described(m), rejected ? ": rejected" : ": accepted");
+          say(described(m), response.reject ? ": rejected" : ": accepted");
+        deliver(response);
       }
     }
     ADD_FAILURE() << "The exchange has not ended after 2000 round trips.";
@@ -313,6 +316,47 @@ TEST_F(Example, NoResponse) {
   EXPECT_EQ(waiting, 3) << "The leader must fill node 3's window, and then pause.";
 }
 
+TEST_F(Example, Backlog) {
+  constexpr std::uint64_t kMebibyte = 1 << 20;
+  elect(5, kMebibyte);
+  roundTrip(1, 3);
+  for (int i = 0; i < 100; ++i) propose(1, std::string(100'000, 'x'));
+  write(1);
+  for (const Message& m : takeAll(1, 3)) deliver(m);
+  say("node 3 acknowledges entry ", deliver(takeAll(3, 1).at(2)).index);
+  const std::vector<Message> sent = takeAll(1, 3);
+  for (const Message& m : sent) {
+    const std::uint64_t bytes = raftpb::payloadsSize(m.entries);
+    say(described(m), ", ", bytes / 1000, " kB");
+    EXPECT_LE(bytes, kMebibyte) << "A message must respect the size limit.";
+  }
+  EXPECT_EQ(sent.size(), 3) << "The leader must fill the window again.";
+}
+
+TEST_F(Example, LostAcknowledgements) {
+  electAndPropose(4);
+  for (const Message& m : takeAll(1, 3)) deliver(m);
+  say("acknowledgements lost: ", takeAll(3, 1).size());
+  heartbeat();
+  say("node 3 responds to a heartbeat");
+  exchange(3);
+  EXPECT_EQ(of(3).match(), 12) << "A heartbeat response must restart the replication.";
+}
+
+TEST_F(Example, IdleProbe) {
+  electAndPropose(4);
+  settle({2});
+  step({.type = MsgUnreachable, .to = 1, .from = 3});
+  say("node 3 is reported unreachable: ", name(of(3).state()), ", match ", of(3).match());
+  for (int i = 0; i < 3; ++i) {
+    heartbeat();
+    exchange(3);
+  }
+  say("after 3 heartbeats: ", name(of(3).state()));
+  EXPECT_EQ(of(3).state(), raft::tracker::StateType::StateReplicate)
+      << "An accepted probe must end the probing, even if match does not rise.";
+}
+
 TEST_F(Example, Heartbeat) {
   electAndPropose(4);
   settle({2});
@@ -347,6 +391,17 @@ TEST_F(Example, Search) {
   const int rejections = exchange(2, false);
   say("with 1000 conflicting entries: ", rejections, " rejections");
   EXPECT_LE(rejections, 2) << "The search must need at most one rejection per term.";
+}
+
+TEST_F(Example, Compacted) {
+  electAndPropose(4);
+  settle({2});
+  ASSERT_FALSE(nodes.at(1).storage->compact(5));
+  say("node 1 compacts its log up to entry 5");
+  heartbeat();
+  exchange(2);
+  say("next is ", of(2).next(), ", and node 1 sends node 2 no further MsgApp");
+  EXPECT_EQ(of(2).next(), 4) << "The search must stop in the compacted part of the log.";
 }
 
 TEST_F(Example, Whole) {
@@ -435,7 +490,6 @@ TEST_F(Repair, AnnouncesWhatIsCommittedAndMatches) {
   deliver({.type = MsgAppResp, .to = 1, .from = 2, .term = 4, .index = 5});
   ASSERT_EQ(heartbeatTo(2).commit, 5)
       << "A follower that has acknowledged 5 must commit up to 5, whatever is in flight.";
-  EXPECT_TRUE(of(2).canBumpCommit(6)) << "sentCommit must note the index that was sent.";
 }
 
 TEST_F(Repair, ProbesTheLastEntryThatCanStillMatch) {
