@@ -196,11 +196,15 @@ TEST_F(Example, WholeLife) {
   report(vote());
   report(blue);
   say("The node leads, and red's client cancels");
-  report(putAndCancel("red"), Errc::Canceled);
+  const Call red = putAndCancel("red");
+  report(red, Errc::Canceled);
   settle();  // red's append must finish before the transfer starts
   say("The leader is handing over, and green's client cancels");
   raft.isTransferring = true;
-  report(putAndCancel("green"), Errc::Canceled);
+  const Call green = putAndCancel("green");
+  report(green, Errc::Canceled);
+  const bool areEqual = red.result() == green.result();
+  say("  red's error == green's error: ", areEqual ? "true" : "false");
   say("The node has stopped");
   stop.close();
   report(put("white"), Errc::Stopped);
