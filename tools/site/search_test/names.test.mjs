@@ -9,7 +9,12 @@ const page = (url, title, text) => ({
   title,
   sections: [{ heading: "", text }],
 });
-const engine = new SiteSearch({
+const note = (first, last, url) => ({ name: "raft.hup", first, last, section: url && { url } });
+const notes = {
+  "server/etcdserver/raft.go": [note(400, 800, "watch#server")],
+  "raft.go": [note(770, 779, "exact#commit"), note(780, 799, null), note(833, 847, "exact#ack")],
+};
+const index = {
   synonyms: [],
   records: [
     page("wordy", "Leaders", "become leader, snapshot count, failed heartbeat. ".repeat(9)),
@@ -26,7 +31,8 @@ const engine = new SiteSearch({
     { parts: ["no leader at term", "dropping proposal"], places: ["exact#dropped"] },
     { parts: ["no leader"], places: ["exact#short"] },
   ],
-});
+};
+const engine = new SiteSearch(index, notes);
 
 function first(query, search = engine) {
   const [hit] = search.search(query).pages;
@@ -54,6 +60,18 @@ for (const [query, wanted] of [
     "exact#short",
   ],
   ['{"msg":"no leader","error":"leader failed to send out heartbeat on time"}', "exact#short"],
+  ["raft.go:770", "exact#commit"],
+  ["raft.go:847", "exact#ack"],
+  ["raft.go:780", "watch#server"],
+  ["etcdserver/raft.go:775", "watch#server"],
+  ["what does `raft.go:775-779` do?", "exact#commit"],
+  ["raft.go line 834", "exact#ack"],
+  ["raft.go：834", "exact#ack"],
+  ["go.etcd.io/raft/v3@v3.6.0/raft.go:834", "exact#ack"],
+  ["https://github.com/etcd-io/raft/blob/main/raft.go#L834", "exact#ack"],
+  ["snapshot count raft.go:848", "wordy"],
+  ["snapshot count draft.go:775", "wordy"],
+  ['{"caller":"etcdserver/raft.go:416","msg":"snapshot count"}', "wordy"],
   ["--watch", "exact#option"],
   ["Watch", "watch"],
   ["become leader", "wordy"],

@@ -108,7 +108,7 @@ test("words that several messages share, or that a question only mentions, find 
     assert.deepEqual(engine.pasted.find(query), []);
 });
 
-test("a line of a Go file finds the passages on that file", () => {
+test("a line of a Go file without a note finds the passages on that file", () => {
   const records = [page("other", "The peer."), page("file", "See v3_server.go:775.")];
   const search = new SiteSearch({ records, synonyms: [] });
   for (const query of ["v3_server.go:775", "v3_server.go:920", "what does v3_server.go:7 do"])

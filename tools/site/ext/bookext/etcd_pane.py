@@ -29,6 +29,8 @@ def _find_source(app: Sphinx, _: object) -> None:
 
 
 def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctree: Any) -> None:
+    if page == "search" and app.config.weave_etcd_source:
+        app.add_js_file(NOTES)  # for a query that names a line of a file
     body = context.get("body", "")
     # A note's link to our C++ keeps the pane open, so the pages of our source also need it.
     is_needed = page.startswith("source/") or any(url in body for url in PREFIXES.values())

@@ -223,7 +223,10 @@ def test_an_incremental_build_adds_the_source_and_removes_every_trace_of_it(book
     assert links.Link("node.go", 4, 4).url in plain
     assert not re.search("mailbox|b-etcd|b-compare|pane/", plain)
     assert "Notice the mailbox" in build(book, "changing", "optional")
+    search = book / "changing/search.html"
+    assert "etcd-notes.js" in search.read_text("utf-8")
     assert build(book, "changing", "off") == plain
+    assert "etcd-notes.js" not in search.read_text("utf-8")
     assert not list((book / "changing/_static").glob("etcd*"))
 
 

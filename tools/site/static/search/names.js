@@ -1,5 +1,6 @@
 // Finds the entries of the index of etcd that a query names exactly: a function, flag or metric in
-// any of its usual spellings, or a message inside a pasted log line.
+// any of its usual spellings, or a message inside a pasted log line. Also finds the source pane's
+// note for a line of a file.
 (() => {
   "use strict";
 
@@ -7,6 +8,8 @@
   const MIN_PARTIAL_WORDS = 4; // of a query that is only a part of a message
   // The server's error in a client's log line says more than the line's "msg".
   const ERROR_FIELD = /"error": ?"([^"]*etcdserver: [^"]*)/;
+  const FILE_LINE = /([\w.@/-]+\.go)(?: ?[:：] ?L?|#L|,? lines? | L?)(\d+)/;
+  const REPOSITORY = /^.*(blob\/[^/]+|\b(etcd|raft)(\/v3[^/]*)?)\/|^\.?\//; // before a file's path
 
   const spaced = (text) => ` ${words(text).join(" ")} `;
 
@@ -55,6 +58,24 @@
 
     placesOfError(query) {
       return this.byMessage(ERROR_FIELD.exec(query)?.[1] ?? "").flatMap((entry) => entry.places);
+    }
+
+    /**
+     * Returns the notes that cover the line in "raft.go:775", each with its `lines` for the pane.
+     * Several files may have the name, and the file with exactly that path comes first.
+     */
+    static notesOn(query, notes) {
+      const [, typed, line] = FILE_LINE.exec(query) ?? [];
+      if (!typed) return [];
+      const file = typed.replace(REPOSITORY, "");
+      return Object.keys(notes)
+        .filter((path) => `/${path}`.endsWith(`/${file}`))
+        .sort((a, b) => a.length - b.length)
+        .flatMap((path) =>
+          notes[path]
+            .filter(({ section, first, last }) => section && first <= line && line <= last)
+            .map((note) => ({ ...note, lines: `${path}:${line}` })),
+        );
     }
 
     /** A single word must match in case too, so that "watch" does not mean the method Watch. */

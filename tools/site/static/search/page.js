@@ -67,10 +67,11 @@
     return element("p", {}, ...parts, shown.slice(done));
   }
 
-  function item({ record, anchor, heading, passage, tokens: wanted, isTitle }, groupName) {
+  function item({ record, anchor, heading, passage, tokens: wanted, isTitle, lines }, groupName) {
     const title = record.kind === "symbol" ? element("code", {}, record.title) : record.title;
     let href = record.url;
-    if (groupName === "pages" && passage && !isTitle)
+    if (lines) href += `?etcd=${lines}`;
+    else if (groupName === "pages" && passage && !isTitle)
       href += `?${new URLSearchParams({ passage: passage.slice(0, QUOTED) })}`;
     if (anchor) href += `#${anchor}`;
     const created = element("li", {}, element("a", { href }, title));
@@ -106,7 +107,7 @@
     results.replaceChildren(summary);
     summary.textContent = "";
     if (!query.trim()) return;
-    engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX);
+    engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
     const groups = Object.entries(engine.search(query)).filter(([, hits]) => hits.length);
     const count = groups.reduce((sum, [, hits]) => sum + hits.length, 0);
     summary.textContent = count ? texts.found.replace("{count}", count) : texts.nothing;

@@ -211,15 +211,26 @@
     return same.find(({ entry }) => Boolean(entry.record.ours) === OUR_PROGRAMS.test(query));
   }
 
-  function described(index, { section, anchor = section.source.anchor, tokens: list, isTitle }) {
+  function described(index, { section, anchor = section.source.anchor, tokens: list, ...hit }) {
     const { heading, text } = section.source;
     const passage = text.split("\n")[index.bestPassage(section, list).line];
     const sorted = [...list].sort((a, b) => index.rarity(b) - index.rarity(a));
-    return { record: section.entry.record, anchor, heading, passage, tokens: sorted, isTitle };
+    const { isTitle, lines } = hit;
+    return {
+      record: section.entry.record,
+      anchor,
+      heading,
+      passage,
+      tokens: sorted,
+      isTitle,
+      lines,
+    };
   }
 
   class SiteSearch {
-    constructor({ records, synonyms, names = [], symptoms = [] }) {
+    /** `notes` are those of the source pane, which only a site with etcd's source has. */
+    constructor({ records, synonyms, names = [], symptoms = [] }, notes = {}) {
+      this.notes = notes;
       this.names = new NameSearch(names);
       this.pasted = new PastedSearch(symptoms, names);
       this.symptoms = new Map(); // the sections of their results, by address
@@ -313,10 +324,22 @@
         top?.names.has(phrase) &&
         (top.title.includes(phrase) || (/^[a-z ]+$/.test(query.trim()) && exact.has(top)));
       const first = isSubject ? [exact.get(top) ?? hits[0]] : [];
-      const all = [...first, ...[...exact.values()].slice(0, MAX_EXACT), ...hits];
+      const named = [...exact.values()].slice(0, MAX_EXACT);
+      const all = [...first, ...named, ...this.notedSections(query), ...hits];
       return all.filter(
         (hit, at) => all.findIndex(({ section }) => section === hit.section) === at,
       );
+    }
+
+    /** The sections that explain a file's line. A pasted log has the lines of another release. */
+    notedSections(query) {
+      if (PastedSearch.gist(query) !== query) return [];
+      return NameSearch.notesOn(query, this.notes).map(({ name, section: { url }, lines }) => {
+        const [page, anchor] = url.split("#");
+        const { sections } = this.entries.find(({ record }) => record.url === page);
+        const section = sections.find(({ source }) => source.anchor === anchor) ?? sections[0];
+        return { section, anchor, tokens: tokens(name), lines };
+      });
     }
   }
 
