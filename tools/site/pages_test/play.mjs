@@ -159,6 +159,49 @@ export async function checkPlayer({ check, open, axe, sideways, browser, root })
       .join("; ");
   });
 
+  await check("player: place: a phone keeps Pause and the nodes in view", async () => {
+    const opened = await open(SCENE);
+    await resize(opened.page, 390, 664); // what the browser's own bars leave
+    const scene = await awake(opened);
+    const isHidden = async (selector) => {
+      const { y, height } = await scene.locator(selector).boundingBox();
+      const bar = await opened.page.locator(".mobile-header").boundingBox();
+      return (y < bar.height || Math.floor(y + height) > 664) && `${selector} is at ${y} px`;
+    };
+    await scene.locator(".play-quiet").click();
+    const faults = [await isHidden(".play-main"), await isHidden(".cluster-cards")];
+    await scene.locator("input[type=range]").fill("8");
+    await openPanel(scene);
+    await scene.locator(".play-flight button").first().click();
+    for (const name of [/^Deliver Msg/, "Let it run"]) {
+      await scene.getByRole("button", { name }).click();
+      faults.push(await isHidden(".cluster-cards"));
+    }
+    await act(scene, "campaign 2");
+    faults.push(await isHidden(".play-line"));
+    await opened.close();
+    return [...opened.complaints, ...faults].filter(Boolean).join("; ");
+  });
+
+  await check("player: place: a link omits the search's passage", async () => {
+    const query = "?passage=Symptoms";
+    const opened = await open(SCENE + query);
+    await opened.page.keyboard.press("Shift"); // ends the following of the passage
+    const scene = await awake(opened);
+    await scene.locator(".play-quiet").click();
+    await act(scene, "campaign 2");
+    await press(scene, "Copy a link to this");
+    await opened.page.waitForURL(/#play=/);
+    const { search, hash } = new URL(opened.page.url());
+    await opened.close();
+    const older = await open(SCENE + query + hash); // as earlier releases copied it
+    const marked = await older.page.locator(".search-passage").count();
+    await older.close();
+    return [search && `the link has ${search}`, marked && "an older link leads to the passage"]
+      .filter(Boolean)
+      .join("; ");
+  });
+
   await check("player: by keyboard alone", async () => {
     const opened = await open(SCENE, { view: "chart" });
     const { page } = opened;

@@ -132,9 +132,7 @@ export function together(lines) {
   return told;
 }
 
-/**
- * The panel below the picture. `does` is what the player offers: act, undo, restart, share, save.
- */
+/** The panel below the picture. `does` has act, type, undo, restart, share and save. */
 export class Panel {
   constructor(does) {
     this.does = does;
@@ -158,7 +156,7 @@ export class Panel {
     );
     form.addEventListener("submit", (event) => {
       event.preventDefault();
-      if (this.line.value.trim() && does.act([this.line.value.trim()])) this.line.value = "";
+      if (this.line.value.trim() && does.type(this.line.value.trim())) this.line.value = "";
     });
     this.undo = button(_("Undo"), () => does.undo());
     this.restart = button(_("Back to the scene"), () => does.restart());
@@ -229,7 +227,7 @@ export class Panel {
     if (!this.does.act([`partition ${this.#side.map((box) => box.value).join(" ")}`])) return;
     for (const box of this.#side) box.checked = false;
     this.#weigh();
-    this.heal.focus();
+    this.heal.focus({ preventScroll: true });
   }
 
   /** A cut has two sides. */

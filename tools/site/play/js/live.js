@@ -13,7 +13,7 @@ import { Passing } from "./passing.js";
 import { unabridged } from "./plain.js";
 import { Player } from "./player.js";
 import { Session } from "./session.js";
-import { fragment } from "./share.js";
+import { showAddress } from "./share.js";
 import { flightTime } from "./time.js";
 import { why } from "./why.js";
 
@@ -201,7 +201,8 @@ class Live extends Player {
 
   below() {
     this.panel = new Panel({
-      act: (lines) => this.ask(lines),
+      act: (lines) => this.#actInView(lines),
+      type: (line) => this.ask([line]),
       undo: () => this.change(() => this.session.undo()),
       restart: () => this.change(() => this.session.restart()),
       share: () => this.share(),
@@ -214,7 +215,7 @@ class Live extends Player {
     const moment = this.run.moments[position];
     const seen = chosen.node && moment.nodes.get(chosen.node);
     const message = chosen.message && this.run.messages.get(chosen.message);
-    const act = (lines) => this.ask(lines);
+    const act = (lines) => this.#actInView(lines);
     if (message) {
       const does = moment.flight.has(message.number) ? [messageActions(message, act)] : [];
       return [...messageDetails(message, this.fate(message)), ...does];
@@ -237,6 +238,13 @@ class Live extends Player {
   ask(lines) {
     this.panel.box.open = true;
     return this.act(lines);
+  }
+
+  /** The same as `ask`, for a button below the nodes, which a small window may not show. */
+  #actInView(lines) {
+    const isDone = this.ask(lines);
+    if (isDone && this.showsCluster) this.cluster.picture.scrollIntoView({ block: "nearest" });
+    return isDone;
   }
 
   /**
@@ -315,18 +323,13 @@ class Live extends Player {
 
   async share() {
     const { own, at, lines } = this.session;
-    const address = new URL(
-      await fragment({
-        scene: this.name,
-        at: own ? at : this.controls.position,
-        lines,
-        core: this.core,
-      }),
-      location.href,
-    );
-    address.searchParams.delete("etcd"); // the source pane would cover the scene
-    history.replaceState(null, "", address);
-    copy(address.href).then((done) =>
+    const address = await showAddress({
+      scene: this.name,
+      at: own ? at : this.controls.position,
+      lines,
+      core: this.core,
+    });
+    copy(address).then((done) =>
       this.panel.show(
         this.session,
         done ? _("The link is copied.") : _("The link is in the address bar now."),

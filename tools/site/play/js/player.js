@@ -71,10 +71,9 @@ export class Player {
     return new Notation(this.run);
   }
 
-  /** Plays where the reader can see it: the whole scene if it fits, and at least the picture. */
+  /** Plays where the reader can see it: the whole scene if it fits, and else from its controls. */
   #play() {
-    const view = this.showsCluster ? this.cluster.box : this.box;
-    for (const part of [this.scene, view]) part.scrollIntoView({ block: "nearest" });
+    for (const part of [this.scene, this.controls.bar]) part.scrollIntoView({ block: "nearest" });
     this.controls.start();
   }
 

@@ -8,7 +8,7 @@ import { fetched } from "./fetched.js";
 import { copy } from "./save.js";
 import { Player } from "./player.js";
 import { Recording } from "./recording.js";
-import { fragment } from "./share.js";
+import { showAddress } from "./share.js";
 import { Uncovered } from "./uncovered.js";
 
 /** A sentence for each event, as the page has them, without their numbers. */
@@ -81,13 +81,8 @@ export class Recorded extends Player {
   }
 
   async share() {
-    const address = new URL(
-      await fragment({ scene: this.name, at: this.controls.position, lines: this.done() }),
-      location.href,
-    );
-    address.searchParams.delete("etcd"); // the source pane would cover the scene
-    history.replaceState(null, "", address);
-    copy(address.href).then((done) => {
+    const run = { scene: this.name, at: this.controls.position, lines: this.done() };
+    copy(await showAddress(run)).then((done) => {
       this.said.textContent = done
         ? _("The link is copied.")
         : _("The link is in the address bar now.");

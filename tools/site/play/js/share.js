@@ -33,6 +33,13 @@ export async function fragment({ scene, at, lines, core = "" }) {
   return `#play=${scene}&at=${at}${core && `&core=${core}`}${text && done}`;
 }
 
+/** Puts a run into the address bar, and returns the address. */
+export async function showAddress(run) {
+  // Without the query, whose search passage or source pane would displace the scene.
+  history.replaceState(null, "", location.pathname + (await fragment(run)));
+  return location.href;
+}
+
 const through = (data, stream) =>
   new Response(new Blob([data]).stream().pipeThrough(stream)).arrayBuffer();
 

@@ -36,7 +36,7 @@
   });
 
   const wanted = letters(new URLSearchParams(location.search).get("passage") ?? "");
-  if (!wanted) return;
+  if (!wanted || location.hash.startsWith("#play=")) return;
   const section = document.getElementById(location.hash.slice(1))?.closest("section");
   // "Write it yourself" moves exercises out of their section, and closes listings.
   const moved = section?.querySelector(".write-it-moved");
