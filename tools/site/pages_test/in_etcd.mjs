@@ -116,7 +116,33 @@ await visit("For reference closes with the blocks, and a link opens it", async (
     await page.goto(`${root}storage.html${suffix}`);
     equal(`${suffix} ${await isOpen()}`, `${suffix} ${expected}`);
   }
-  equal(await states(page), "open");
+  equal(await states(page), "closed open");
+});
+
+await visit("a tour's step is in view after Back, and after Previous", async ({ page, go }) => {
+  const step = page.locator(".etcd-current");
+  async function followNoteAndReturn() {
+    const note = page.locator(".etcd-note a[href$='#exercises']"); // opens that section's block
+    for (const leave of [() => note.click(), () => page.goBack()])
+      await Promise.all([page.waitForEvent("load"), leave()]);
+    await page.evaluate(() => new Promise((done) => setTimeout(done)));
+  }
+  await go("storage");
+  await page.locator(SWITCH).uncheck();
+  await page.getByText("For reference").click();
+  await page.locator("#call-path summary").click();
+  await page.locator(".etcd-start").click();
+  await page.getByRole("button", { name: "Next" }).click();
+  await stays(step, followNoteAndReturn);
+
+  await page.addStyleTag({ content: "#exercises p { display: none }" }); // Back undoes this
+  await followNoteAndReturn();
+  const top = await topOf(step);
+  ok(top >= 0 && top < page.viewportSize().height, `the step is at ${top} px`);
+
+  await page.getByText("For reference").click();
+  await page.getByRole("button", { name: "Previous" }).click();
+  ok(await step.isVisible(), "the step is in a closed block");
 });
 
 await visit("printing shows closed blocks", async ({ page, go }) => {

@@ -96,6 +96,10 @@ Storage
 Exercises
 ---------
 
+.. in-etcd::
+
+   Compare ``Term``.
+
 {FILLER}
 Symptoms
 --------
@@ -109,6 +113,12 @@ Call path
 .. in-etcd::
 
    Then ``Entries`` returns.
+
+   .. etcd-walk:: One read
+
+      goroutine: caller
+      node.stepWithWaitOption node.go#L6-L8: Starts.
+      node.stepWithWaitOption node.go#L9: Sends.
 """
 
 
@@ -123,7 +133,7 @@ def book(tmp_path_factory: pytest.TempPathFactory) -> Path:
         "chapters/majorities.rst": "Quorums\n=======\n",
         "chapters/log.rst": OTHER,
         "chapters/etcd-origins.tsv": "",
-        TABLE: "",
+        TABLE: '["node.go"]\n"node.stepWithWaitOption" = "storage#exercises"\n',
         f"{raft}/node.go": NODE,
         f"{etcd}/LICENSE": "The terms.\n",
     }.items():

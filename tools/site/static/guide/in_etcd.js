@@ -6,13 +6,14 @@
   "use strict";
 
   const KEY = "raft-step-by-step.in-etcd";
-  const VISIT = `${KEY} ${location.pathname}`; // each block's state, for Back and reload
   const TOP_PX = 64; // clears the bar at the top of a narrow window
 
   const { attempt, read, watch } = globalThis.BOOK_PROGRESS;
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const all = (selector, parent = document) => [...parent.querySelectorAll(selector)];
   const BLOCK = ".b-in-etcd, .for-reference";
+  // The key of each block's state, for Back and reload. The history may have a page several times.
+  const visit = () => `${KEY} ${location.href}`;
   let unsaved = null; // the choice, if the browser refuses to store it
 
   function wanted() {
@@ -23,7 +24,7 @@
   // Each block gets its state as soon as it is parsed, before the browser scrolls to a position.
   let areOpen = wanted();
   const isReturn = performance.getEntriesByType("navigation")[0]?.type !== "navigate";
-  const earlier = isReturn && attempt(() => JSON.parse(sessionStorage.getItem(VISIT))[areOpen]);
+  const earlier = isReturn && attempt(() => JSON.parse(sessionStorage.getItem(visit()))[areOpen]);
   const blocks = [];
   const parser = new MutationObserver(() => {
     for (const block of all(BLOCK).slice(blocks.length)) {
@@ -34,7 +35,7 @@
   parser.observe(document.documentElement, { childList: true, subtree: true });
   addEventListener("pagehide", () => {
     const states = { [areOpen]: blocks.map((block) => block.open) };
-    attempt(() => sessionStorage.setItem(VISIT, JSON.stringify(states)));
+    attempt(() => sessionStorage.setItem(visit(), JSON.stringify(states)));
   });
 
   function labelSwitches() {
@@ -101,8 +102,11 @@
     if (!earlier) reveal(location);
   });
   addEventListener("hashchange", () => reveal({ hash: location.hash }));
-  // A link to the current address raises no hashchange.
+  // A link to the current address raises no hashchange, and for others it comes after the jump.
   addEventListener("click", ({ target }) => {
-    if (target.closest("a")?.href === location.href) reveal(location);
+    const link = target.closest("a");
+    if (link?.href === location.href) reveal(location);
+    else if (link?.getAttribute("href")?.startsWith("#"))
+      reveal({ hash: link.getAttribute("href") });
   });
 })();

@@ -137,9 +137,16 @@
   function keepLine({ target }) {
     const { top } = file;
     if (!top) return;
-    if (top !== history.state?.top) history.replaceState({ top }, "");
     const link = target.closest(".etcd-note a");
+    if (link || top !== history.state?.top)
+      history.replaceState({ top, leftByNote: Boolean(link) }, "");
     if (link) link.search = `${link.search.split("&")[0]}&top=${top}`;
+  }
+
+  // Back restores a scroll offset, which misses the step if the reader had opened folds above it.
+  if (history.state?.leftByNote) {
+    history.replaceState({ top: history.state.top }, "");
+    addEventListener("load", () => setTimeout(() => current && pane.reveal(current)));
   }
 
   for (const type of ["click", "auxclick", "contextmenu"])

@@ -48,7 +48,8 @@
 
   /** Scrolls an element of the text into view, if it is outside the window or under the sheet. */
   function reveal(element) {
-    element.closest(".b-in-etcd")?.setAttribute("open", "");
+    for (const block of [".b-in-etcd", ".for-reference"])
+      element.closest(block)?.setAttribute("open", "");
     const { top, bottom } = element.getBoundingClientRect();
     const sheetTop = pane.getBoundingClientRect().top;
     const end = sheetTop || innerHeight;
