@@ -193,6 +193,100 @@ async function checkProgress(visit, { axe }) {
   });
 }
 
+/** Scrolls as a reader does, by less than a screen at a time. */
+async function scrollOn(page, screens) {
+  for (let step = 0; step < screens / 0.8; step += 1) {
+    await page.evaluate(() => scrollBy(0, 0.8 * innerHeight));
+    await frames(page);
+  }
+}
+
+async function checkPlace(visit) {
+  const position = async (page) => {
+    await frames(page);
+    await page.evaluate(() => document.dispatchEvent(new Event("visibilitychange"))); // saves now
+    return JSON.parse(await stored(page, READING)).position;
+  };
+
+  await visit("guide: place: a look-up keeps the position", async ({ page, go }) => {
+    await go("chapters/log");
+    await choose(page, "learn");
+    await readUpTo(page, "the-problem");
+    const before = await position(page);
+    for (const other of [
+      "docs/troubleshooting-etcd",
+      "chapters/log#symptoms",
+      "chapters/storage#symptoms",
+      "chapters/leases",
+    ]) {
+      await go(other);
+      await scrollOn(page, 1);
+      deepEqual(await position(page), before, `${other} has moved the position`);
+    }
+    await scrollOn(page, 3);
+    equal((await position(page)).page, "chapters/leases");
+  });
+
+  await visit("guide: place: a jump to Symptoms finishes nothing", async ({ page, go }) => {
+    const leavesNoMark = async (how) => {
+      await frames(page);
+      for (const end of [".chapter-end", ".content > footer"]) {
+        await page.locator(end).evaluate((element) => element.scrollIntoView());
+        await frames(page);
+      }
+      equal(await mark(page, "chapters/front-door").count(), 0, `${how} marks the chapter`);
+    };
+    await go("chapters/front-door");
+    await page.locator("article a[href^='#symptom']:visible").first().click();
+    await leavesNoMark("a link");
+    await page.reload();
+    await leavesNoMark("a reload");
+    await page.locator(".chapter-end").evaluate((end) => {
+      end.scrollIntoView();
+      scrollBy(0, -4 * innerHeight);
+    });
+    await frames(page);
+    await scrollOn(page, 4);
+    await mark(page, "chapters/front-door").waitFor();
+  });
+
+  await visit("guide: place: a position with an old anchor continues", async ({ page, go }) => {
+    const name = "chapters/a-disk-that-forgets";
+    const section = "step-5-replace-a-file-atomically";
+    await go("index");
+    await store(page, READING, JSON.stringify({ format: 1, position: { page: name, section } }));
+    await page.reload();
+    await page.locator(".resume a").click();
+    await page.waitForURL(new RegExp(`#${section}$`));
+    const today = page.locator(`section:has(> #${section})`);
+    const { y } = await today.locator("> :is(h2, h3)").boundingBox();
+    ok(y >= 0 && y < 100, `the heading is at ${y} px`);
+    equal((await position(page)).section, await today.getAttribute("id"));
+  });
+
+  for (const [width, options] of [
+    [390, PHONE],
+    [1280, {}],
+  ])
+    await visit(
+      `guide: place: On this page closes and marks its section, ${width} px`,
+      async ({ page, go }) => {
+        await go("chapters/front-door");
+        await page.evaluate(() => globalThis.BOOK_PROGRESS.update((all) => (all.route = "learn")));
+        // The second section has only a closed block.
+        for (const href of ["#exercises", "#etcd-s-call-path"]) {
+          await page.locator(".toc-overlay-icon:visible").click();
+          await page.locator(`.toc-tree a[href="${href}"]`).click();
+          await frames(page);
+          const marked = await page.$$eval(".scroll-current > a", (all) => all.map((a) => a.hash));
+          deepEqual(marked, [href]);
+          ok(!(await page.locator("#__toc").isChecked()), "the drawer is open");
+        }
+      },
+      options,
+    );
+}
+
 async function checkStorageFailures(visit) {
   await visit("guide: corrupt progress is replaced", async ({ page, go }) => {
     const malformed = {
@@ -299,12 +393,42 @@ async function checkLayout(visit) {
 }
 
 export async function checkGuide(tools) {
-  for (const group of [checkRoutes, checkProgress, checkStorageFailures, checkLayout])
+  for (const group of [checkRoutes, checkProgress, checkPlace, checkStorageFailures, checkLayout])
     await group(visitor(tools), tools);
 }
 
-export const checkSharedProgress = (tools) =>
-  visitor(tools)("chinese: both editions share the progress", async ({ page, go }) => {
+async function checkSwitch(visit) {
+  const follow = async (page) => {
+    const { x, y, width, height } = await page.locator("a.other-language").boundingBox();
+    ok(y >= 0, "the switch is above the window");
+    const loaded = page.waitForEvent("load");
+    await page.mouse.click(x + width / 2, y + height / 2); // fails if something covers the link
+    await loaded;
+    return page.url();
+  };
+  for (const [width, options] of [
+    [390, PHONE],
+    [1440, { viewport: { width: 1440, height: 900 } }],
+  ])
+    await visit(
+      `chinese: the switch keeps the section and the query, ${width} px`,
+      async ({ page, go }) => {
+        await go("chapters/elections#the-problem");
+        const step = await page.locator("section[id^='step-5']").getAttribute("id");
+        await readUpTo(page, step);
+        match(await follow(page), new RegExp(`/zh/chapters/elections.html#${step}$`));
+        await go("zh/search");
+        await page.locator(".search-field input").fill("PreVote");
+        await page.waitForURL(/q=PreVote/);
+        match(await follow(page), /(?<!zh)\/search.html\?q=PreVote$/);
+      },
+      options,
+    );
+}
+
+export async function checkSharedProgress(tools) {
+  await checkSwitch(visitor(tools));
+  await visitor(tools)("chinese: both editions share the progress", async ({ page, go }) => {
     await go("chapters/log");
     await choose(page, "learn");
     await readUpTo(page, "the-problem");
@@ -317,3 +441,4 @@ export const checkSharedProgress = (tools) =>
     await go("zh/chapters/log");
     match(await page.locator(".chapter-needs").innerText(), /7\s章（/);
   });
+}

@@ -96,6 +96,12 @@
     if (below > 0) list.scrollTo({ top: below + list.clientHeight / 2, behavior: "instant" });
   }
 
+  // Furo leaves a drawer over the text when one of its links leads to the same page.
+  addEventListener("click", ({ target }) => {
+    if (!target.closest(".toc-drawer a, .sidebar-drawer a")) return;
+    for (const toggle of document.querySelectorAll(".sidebar-toggle")) toggle.checked = false;
+  });
+
   for (const svg of document.querySelectorAll("svg.st")) wirePicture(svg);
 
   // Opened from the disk, a page gets no modules, and has them in one classic script instead.
