@@ -37,7 +37,7 @@ export async function compose(node, { expects }, files) {
 }
 
 /** Turns tabs and no-break spaces into spaces; removes trailing and zero-width spaces. */
-const withoutInvisibles = (text) =>
+export const withoutInvisibles = (text) =>
   text
     .replace(/[\u200b\u2060\ufeff]/g, "")
     .replace(/[\t\p{Zs}]/gu, " ")

@@ -5,6 +5,7 @@ from __future__ import annotations
 from book.checks.outcome import Context, Outcome, broken, combined, of_errors
 from book.common.refusal import Refusal
 from book.exercises import acceptance, judge, model, solutions, steps, workspace
+from book.wasm import prompt
 from weave import story
 from weave.errors import WeaveError
 
@@ -15,10 +16,22 @@ def check_chapter(slug: str, context: Context) -> Outcome:
     results = [
         acceptance.accept(exercise, context.quick, context.rewrite)
         for exercise in model.load_all()
-        if exercise.chapter == slug
+        if exercise.chapter == slug and not exercise.task
     ]
     if not results:
         return broken(f"the chapter {slug} has no exercises")
+    return _outcome(results)
+
+
+def check_scripts(context: Context) -> Outcome:
+    """The exercises at the prompt have their own check, because they need the server's module."""
+    if why := prompt.absent():
+        return Outcome(skipped=why)
+    exercises = [exercise for exercise in model.load_all() if exercise.task]
+    return _outcome([acceptance.accept(exercise, context.quick) for exercise in exercises])
+
+
+def _outcome(results: list[acceptance.Acceptance]) -> Outcome:
     outcomes = []
     for result in results:
         reused = " (unchanged)" if result.cached else ""

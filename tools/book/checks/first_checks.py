@@ -20,7 +20,7 @@ SAMPLE = (
 
 
 def compiled_exercises() -> list[Exercise]:
-    return [e for e in model.load_all() if e.kind not in ("predict", "step")]
+    return [e for e in model.load_all() if e.kind not in ("predict", "step") and not e.task]
 
 
 def check(context: Context) -> Outcome:

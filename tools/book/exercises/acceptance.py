@@ -15,8 +15,8 @@ from typing import Any
 from book.common import modules, sources
 from book.common.paths import BUILD, in_repository
 from book.common.refusal import Refusal
-from book.exercises import judge, solutions, step_check, undetected_bugs, workspace
-from book.exercises.model import WRONG, Exercise
+from book.exercises import judge, scripts, solutions, step_check, undetected_bugs, workspace
+from book.exercises.model import Exercise
 from book.setup import versions
 from weave.digests import digest, digest_of_files
 from weave.files import write_if_changed
@@ -40,11 +40,13 @@ def digest_of(exercise: Exercise) -> str:
     """Of everything the verdict depends on: the stage's tree, the exercise, what judges it."""
     if exercise.step:
         return digest(exercise.id, step_check.inputs_digest(), modules.digest_of(__name__))
+    files = sorted(path for path in exercise.path.rglob("*") if path.is_file())
+    judges = (modules.digest_of(__name__), _scripts(), versions.digest_of("exercise"))
+    if exercise.task:
+        return digest(scripts.checker_digest(), digest_of_files(files, exercise.path), *judges)
     tree = workspace.tree(exercise.stage).items()
     counts = undetected_bugs.has(exercise)  # then the stage's tests have a say, too
     code = repr(sorted(file for file in tree if counts or not PROOFS.search(file[0])))
-    files = sorted(path for path in exercise.path.rglob("*") if path.is_file())
-    judges = (modules.digest_of(__name__), _scripts(), versions.digest_of("exercise"))
     return digest(code, digest_of_files(files, exercise.path), *judges)
 
 
@@ -113,6 +115,7 @@ def accept(exercise: Exercise, use_kept: bool = True, rewrite: bool = False) -> 
                 or _solution(said["solution"])
                 or _mutants(exercise)
                 or _wrong_answer(exercise)
+                or _other_right_answer(exercise)
                 or _two_on_a_line(exercise)
                 or (undetected_bugs.problem(exercise) if undetected_bugs.has(exercise) else "")
             )
@@ -179,21 +182,29 @@ def _mutants(exercise: Exercise) -> str:
 
 
 def _wrong_answer(exercise: Exercise) -> str:
-    """Checks that a Compose exercise rejects its likely wrong answer, for the stated reason."""
-    if not (exercise.path / WRONG).is_file():
-        return ""
-    answer = exercise.text(WRONG)
-    if not (reason := re.search(r"^# Fails with: (.+)", answer, re.MULTILINE)):
-        return f"{WRONG} lacks the comment `# Fails with: TEXT`"
-    verdict = judge.judge(exercise, {"answer.txt": answer.replace(reason[0], "#")})
-    if verdict.passed or reason[1] not in verdict.text():
-        return f"{WRONG} does not fail with `{reason[1]}`:\n{verdict.text()}"
+    """Checks that a Compose exercise rejects its likely wrong answers, for the stated reasons."""
+    for file in sorted(exercise.path.glob("wrong*.txt")):
+        answer = exercise.text(file.name)
+        if not (reason := re.search(r"^# Fails with: (.+)", answer, re.MULTILINE)):
+            return f"{file.name} lacks the comment `# Fails with: TEXT`"
+        verdict = judge.judge(exercise, {"answer.txt": answer.replace(reason[0], "#")})
+        if verdict.passed or reason[1] not in verdict.text():
+            return f"{file.name} does not fail with `{reason[1]}`:\n{verdict.text()}"
+    return ""
+
+
+def _other_right_answer(exercise: Exercise) -> str:
+    """Checks that a Compose exercise accepts the right answers that differ from its solution."""
+    for file in sorted(exercise.path.glob("right*.txt")):
+        verdict = judge.judge(exercise, {"answer.txt": exercise.text(file.name)})
+        if not verdict.passed:
+            return f"{file.name} does not pass:\n{verdict.text()}"
     return ""
 
 
 def _two_on_a_line(exercise: Exercise) -> str:
     """A play's program says what it does not perform. What plays scenarios has a test for that."""
-    if exercise.kind != "compose" or exercise.plays:
+    if exercise.kind != "compose" or exercise.plays or exercise.task:
         return ""
     steps = [text for text in exercise.text("solution.txt").splitlines() if text and text[0] != "#"]
     firsts = {text.split()[0]: at for at, text in reversed(list(enumerate(steps[:-1])))}

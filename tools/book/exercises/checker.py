@@ -24,6 +24,10 @@ Message = dict[str, Any]
 Builder = Callable[[str], Message]
 
 
+class CheckerFailed(Refusal):
+    """The checker has given no result, which says nothing about the answer."""
+
+
 @dataclass(frozen=True)
 class Verdict:
     """The result of checking an answer."""
@@ -62,7 +66,7 @@ def _reject_build(name: str) -> Message:
 
 def require_node() -> None:
     if not shutil.which("node"):
-        raise Refusal(
+        raise CheckerFailed(
             "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"
         )
 
@@ -75,7 +79,7 @@ def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
         while response and "build" in response:
             response = child.ask(build(response["build"]))
         if not response:
-            raise Refusal(
+            raise CheckerFailed(
                 f"{in_repository(SCRIPT)} returned no result: {child.complaint()}",
                 "check with node --version that Node.js 18 or newer is installed",
             )

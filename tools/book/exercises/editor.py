@@ -13,6 +13,8 @@ from book.exercises.model import Exercise
 
 def write_compile_commands(exercise: Exercise) -> None:
     """Writes the file. The reader's headers take precedence over the stage's headers."""
+    if exercise.task:
+        return
     folder = exercise.workspace
     if exercise.step:
         headers = ["-Wno-sign-compare", "-Wno-unused-parameter"]  # node.hpp needs no -I

@@ -22,7 +22,8 @@ from book.common import saved, terminal
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.exercises import github, hidden_tests, judge, migration, model, releases, workspace
+from book.exercises import github, hidden_tests, judge, migration, model, releases, scripts, workspace
+from book.exercises.checker import CheckerFailed
 from book.exercises.grades import Grade, plain, total
 from book.exercises.model import Edit, Exercise
 from book.setup import install
@@ -56,6 +57,8 @@ def _one(exercise: Exercise, hidden: Path | None) -> Grade:
     try:
         verdict = _verdict(exercise, hidden)
         passed, output = verdict.passed, verdict.text()
+    except CheckerFailed:
+        raise
     except Refusal as refusal:
         passed, output = False, str(refusal)
     return Grade(
@@ -74,7 +77,7 @@ def judged_by(exercise: Exercise, hidden: Path) -> tuple[str | None, tuple[Edit,
     if exercise.kind == "kill":
         return None, _mutants(exercise.stage, hidden)
     source = saved.in_any_case(hidden / ("judge.cpp" if exercise.kind == "compose" else "test.cpp"))
-    if exercise.kind in ("predict", "step") or not source.is_file():
+    if exercise.kind in ("predict", "step") or exercise.task or not source.is_file():
         raise Refusal(
             f"{shown(hidden)} contains no hidden tests for a {exercise.kind} exercise",
             "see the teaching pages",
@@ -184,10 +187,13 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
     if form not in FORMATS:
         raise Refusal(f"there is no format {form}", "use one of " + ", ".join(FORMATS))
     everything = model.load_all()
-    chosen = [model.find(name, everything) for name in names] or everything
+    # The exercises at the prompt count once they are started, so that older totals stay the same.
+    usual = [each for each in everything if not each.task or each.workspace.exists()]
+    chosen = [model.find(name, everything) for name in names] or usual
     if not chosen:
         raise Refusal("there are no exercises to grade")
     install.ensure("exercise")
+    scripts.prepare([each for each in chosen if each.workspace.exists()])
     grades = grade(chosen, hidden)
     if any(each.started and each.exercise.release for each in grades):
         terminal.line(release_advice("a course file for ./book grade --submissions"))

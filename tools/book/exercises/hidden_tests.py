@@ -16,7 +16,7 @@ def unused(folder: Path) -> list[Path]:
     used = {
         saved.in_any_case(folder / exercise.id / FILES[exercise.kind])
         for exercise in model.load_all()
-        if exercise.kind in FILES
+        if exercise.kind in FILES and not exercise.task
     }
     return [
         path

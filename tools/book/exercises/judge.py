@@ -12,7 +12,7 @@ from book.common import process
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import backtrace, page, step_check, steps, workspace
+from book.exercises import backtrace, page, scripts, step_check, steps, workspace
 from book.exercises.build_tree import BuildTree, ReadersTree, Recipe
 from book.exercises.checker import Builder as Builder
 from book.exercises.checker import Message as Message
@@ -44,6 +44,9 @@ def judge(
         return step_check.judge(exercise, files[steps.SOURCE], where)
     if exercise.kind == "predict":
         return send_request(question_of(exercise) | {"files": files})
+    if exercise.task:
+        module = str(scripts.module())
+        return send_request(question_of(exercise) | {"files": files, "module": module})
     if exercise.kind == "compose":
         return _composed(exercise, files, test, build, tree)
     tree = tree or BuildTree(exercise)
@@ -157,6 +160,8 @@ def question_of(exercise: Exercise) -> Message:
     """What whoever gives marks asks the script, but for the files."""
     if exercise.kind == "predict" or exercise.expects:
         return {"way": exercise.kind, "exercise": page.data(exercise)}
+    if exercise.task:
+        return {"way": "replay", "exercise": page.data(exercise)}
     if exercise.kind == "compose":
         return {"way": "perform"}
     kills = exercise.kind == "kill"

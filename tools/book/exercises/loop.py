@@ -20,6 +20,7 @@ from book.exercises import (
     judge,
     model,
     progress,
+    scripts,
     solutions,
     step_check,
     step_files,
@@ -130,6 +131,7 @@ def check(exercise: Exercise, only: str = "") -> bool:
     editor.write_compile_commands(exercise)  # the checkout may have been moved since
     if exercise.step:
         step_check.prepare()
+    scripts.prepare([exercise])
     with terminal.Step(f"Checking {exercise.id}") as step:
         tree = _tree(exercise, step)
         verdict = judge.judge(exercise, files, exercise.workspace, only=only, tree=tree)
@@ -152,7 +154,7 @@ def check(exercise: Exercise, only: str = "") -> bool:
 
 def _tree(exercise: Exercise, step: terminal.Step) -> ReadersTree | None:
     """Where the check builds; nothing if the exercise needs no stage's code."""
-    if exercise.step or exercise.kind == "predict":
+    if exercise.step or exercise.task or exercise.kind == "predict":
         return None
     tree = ReadersTree(exercise, _progress(step))
     if not tree.build_dir.exists():

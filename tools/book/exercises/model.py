@@ -24,6 +24,7 @@ CONVERSATION = "conversation.txt"  # what the nodes of a hunt say while the bug 
 HINTS = 3  # a nudge, where to look, almost
 OPENING = "opening.cpp"
 WRONG = "wrong.txt"  # a likely wrong answer to a Compose exercise
+SEED_FOLDER = re.compile(r"seed-\d+")  # see Exercise.saved_id
 EVENING = "evening"  # the folder of the tutorial, whose exercises are of the kind "step"
 # For each kind, the files that must stand beside exercise.toml; one of several between bars.
 KINDS = {
@@ -40,7 +41,7 @@ ASKS = {
     "hunt": "find and fix the injected bug, and name the invariant that it broke",
     "kill": "write a test that passes on the correct node and fails on each buggy variant",
     "predict": "predict the output of a program or a cluster",
-    "compose": "write a scenario that produces a given outcome",
+    "compose": "write a scenario, or commands for etcdctl, that produce a given outcome",
     "step": "extend your own small Raft, in the tutorial Raft in an evening",
 }
 TABLES = {
@@ -63,7 +64,7 @@ KEYS = {
     "fails_with": str,
     "why_it_fails": str,
 }
-OPTIONAL_KEYS = ("chapter", "explanation", "also_breaks")
+OPTIONAL_KEYS = ("chapter", "explanation", "also_breaks", "task", "varies")
 # A step belongs to no stage and no chapter.
 STEP_KEYS = {"step": int, "runs": int} | {
     key: kind for key, kind in KEYS.items() if key not in ("stage", "invariant")
@@ -147,6 +148,9 @@ class Exercise:
     ] = ()  # the texts that say why a Predict's or Hunt's answer is right
     also_breaks: tuple[str, ...] = ()  # the other invariants that a Hunt's bug violates
     release: releases.Release | None = None  # if set, the tests of later releases are left out
+    task: str = ""  # for a script at the prompt, the class in tools/site/prompt/js/tasks
+    varies: tuple[str, ...] = ()  # the words of such an exercise that a seed replaces
+    seed: int = 0  # of a variant of such an exercise
 
     def in_release(self, release: releases.Release) -> Exercise:
         """Returns the exercise with the tests of `release`, or itself if no test is newer."""
@@ -163,6 +167,11 @@ class Exercise:
     def plays(self) -> bool:
         """Is it about a scenario file?"""
         return bool(self.expects) or (self.path / SCENARIO).is_file()
+
+    @property
+    def saved_id(self) -> str:
+        """The name under which a page saves the answer, and its path in the page's zip."""
+        return f"seed-{self.seed}/{self.id}" if self.seed else self.id
 
     @property
     def workspace(self) -> Path:
@@ -279,6 +288,8 @@ def load(path: Path) -> Exercise:
         tuple(Run(**t) for t in _tables(path, data, "run", ("name",), ("mutant",))),
         tuple(map(story.load().plain, _explanation(path, data))),
         _also_breaks(path, data),
+        task=data.get("task", ""),
+        varies=_varies(path, data),
     )
 
 
@@ -299,6 +310,16 @@ def _also_breaks(path: Path, data: dict[str, Any]) -> tuple[str, ...]:
     if not is_list or (names and data["kind"] != "hunt"):
         raise _bad(path, "also_breaks", "must be a list of names, in a hunt", "fix or remove it")
     return tuple(names)
+
+
+def _varies(path: Path, data: dict[str, Any]) -> tuple[str, ...]:
+    words = data.get("varies", [])
+    are_words = isinstance(words, list) and all(isinstance(w, str) and w.isalnum() for w in words)
+    if not are_words or bool(words) != ("task" in data) or (words and data["kind"] != "compose"):
+        raise _bad(
+            path, "varies", "must be a list of words, beside `task` in a compose", "fix or add it"
+        )
+    return tuple(words)
 
 
 def _chapter(path: Path, data: dict[str, Any]) -> str:
@@ -344,7 +365,7 @@ def _refuse_what_does_not_fit(path: Path, data: dict[str, Any]) -> None:
             did_you_mean(data["stage"], names),
         )
     for table in EVERY_TABLE:
-        judged = table == "expect" and (path / "judge.cpp").is_file()  # by a program instead
+        judged = table == "expect" and ("task" in data or (path / "judge.cpp").is_file())
         if table in TABLES[kind] and not data.get(table) and not judged:
             raise _bad(path, table, f'is missing, and kind is "{kind}"', f"add a [[{table}]]")
         if table not in TABLES[kind] and data.get(table):

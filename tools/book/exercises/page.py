@@ -57,7 +57,7 @@ def links(exercise: Exercise) -> bool:
 
 def performs(exercise: Exercise) -> bool:
     """Can it with a program that was compiled with the site, and reads the answer?"""
-    return exercise.kind == "compose" and not exercise.plays
+    return exercise.kind == "compose" and not exercise.plays and not exercise.task
 
 
 def packed(exercise: Exercise) -> bool:
@@ -79,7 +79,7 @@ def threads(exercise: Exercise) -> bool:
 
 def judges(exercise: Exercise) -> bool:
     """Can it without a compiler?"""
-    return compares(exercise) or plays(exercise)
+    return compares(exercise) or plays(exercise) or bool(exercise.task)
 
 
 def data(exercise: Exercise) -> dict[str, Any]:
@@ -100,6 +100,8 @@ def data(exercise: Exercise) -> dict[str, Any]:
             "says": solutions.predicted(exercise),
             "whose": "the cluster" if exercise.plays else "the program",
         }
+    elif exercise.task:
+        found |= {"task": exercise.task, "varies": list(exercise.varies), "seed": exercise.seed}
     elif plays(exercise):
         found["expects"] = [
             {

@@ -23,6 +23,7 @@ from book.grading import handed_in, symbols, watching
 from book.grading.invalid_submission import REFUSED, InvalidSubmission
 
 MANIFEST = "exercise.json"
+MODULE = ".judge/raftetcd.wasm"  # the server, for the exercises at the prompt
 BUILD = "sealed"  # the folder in which commands run
 MUTANTS_DIR = "wrong"  # has a folder for each mutant, with the files that differ
 TEST = "exercise/exercise.cpp"
@@ -162,7 +163,8 @@ def check(sheet: Path, name: str) -> tuple[bool, str]:
         files = handed_in.files(sheet, name, manifest["files"])
         with tempfile.TemporaryDirectory(prefix="check-") as scratch:
             programs = Programs(given, files, Path(scratch), sheet / "build")
-            result = checker.send_request(manifest["question"] | {"files": files}, programs.program)
+            request = manifest["question"] | {"files": files, "module": str(sheet / MODULE)}
+            result = checker.send_request(request, programs.program)
         passed, report = result.passed, result.text()
         if result.printed:
             print("\n".join(result.printed), file=sys.stderr)

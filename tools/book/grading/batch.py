@@ -15,7 +15,7 @@ from pathlib import Path
 from book.common import process, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import grading, model, solutions, workspace
+from book.exercises import grading, model, scripts, solutions, workspace
 from book.exercises.checker import KILLS
 from book.exercises.grades import Doubt, Grade, plain
 from book.grading import (
@@ -254,6 +254,7 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, GradingSetup]:
     programs: dict[Paper, GradingSetup] = {}
     if not papers:
         return programs
+    scripts.prepare([paper.exercise for paper in papers])
     with terminal.Step("Checking that the solutions pass the tests") as step:
         for number, paper in enumerate(papers):
             step.at(number, len(papers), paper.exercise.id)

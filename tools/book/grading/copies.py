@@ -128,7 +128,7 @@ class Work:
 
     def copies(self, exercise: Exercise) -> list[Copy]:
         """The different versions of an answer. The starter counts only if no copy is edited."""
-        found = self._locations(exercise)
+        found = _of_seed(exercise, self._locations(exercise))
         if len(found) < 2:
             return found
         versions: dict[tuple[str | None, ...], Copy] = {}
@@ -185,6 +185,18 @@ def ids(submission: Submission, exercises: list[Exercise]) -> set[str]:
 def conflict(exercise: Exercise, found: list[Copy]) -> str:
     labels = " and ".join(copy.label for copy in found)
     return f"there are {len(found)} different answers to {exercise.id}: {labels}"
+
+
+def _of_seed(exercise: Exercise, found: list[Copy]) -> list[Copy]:
+    """A page's zip may have an answer to the public exercise, and one for each seed. Leaves out the
+    answers to other variants, unless there are no others."""
+
+    def is_for_another_seed(copy: Copy) -> bool:
+        if model.SEED_FOLDER.fullmatch(copy.practice.name):
+            return f"{copy.practice.name}/{exercise.id}" != exercise.saved_id
+        return bool(exercise.seed) and (copy.practice / exercise.saved_id).is_dir()
+
+    return [copy for copy in found if not (exercise.task and is_for_another_seed(copy))] or found
 
 
 def _has_only_brief(folder: Path) -> bool:

@@ -86,9 +86,9 @@ def about_result(
 
 def flagged(grade: Grade, solved: set[str]) -> Grade:
     """Adds a doubt if the exercise is among the `solved`, but does not pass."""
-    # A progress file is about the public exercise, so it says nothing about other tests or inputs.
-    has_same_tests = not grade.hidden and not variant.is_variant(grade.exercise)
-    if grade.passed or grade.exercise.id not in solved or not has_same_tests:
+    # A page has no hidden tests, and has variants only of the exercises at the prompt.
+    is_in_page = grade.exercise.task or not variant.is_variant(grade.exercise)
+    if grade.passed or grade.exercise.saved_id not in solved or grade.hidden or not is_in_page:
         return grade
     note, result, remedy = (
         (DIFFERS, "does not pass in the grader", COMPARE)

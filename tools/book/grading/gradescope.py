@@ -21,6 +21,7 @@ from book.common.paths import ROOT, shown
 from book.common.refusal import Refusal
 from book.cpp import headers
 from book.exercises import build_tree, grading
+from book.exercises.checker import CheckerFailed
 from book.exercises.grades import Grade
 from book.grading import batch, copies, lateness, marks, prepared, sandbox
 from book.grading import course as courses
@@ -122,7 +123,7 @@ def grade_submission(root: Path = AUTOGRADER_DIR) -> None:
         write_if_changed(results, _results_json(course, zeros, problem))
         return
     grades: list[Grade] = []
-    with _time_limit(60 * course.minutes - MARGIN_SECONDS):
+    with _time_limit(60 * course.minutes - MARGIN_SECONDS), _withholding(results):
         box = sandbox.find()
         programs = batch.prepare(course, box)
         for item in course.items:
@@ -131,6 +132,17 @@ def grade_submission(root: Path = AUTOGRADER_DIR) -> None:
             grades += [_for_student(grade, item) for grade in new]
     _save_results(results, course, grades)
     grading.show(grades)
+
+
+@contextmanager
+def _withholding(results: Path) -> Iterator[None]:
+    """Removes the results if the checker fails, because they have zeros for the remaining
+    exercises. Without results, Gradescope reports a failure of the autograder."""
+    try:
+        yield
+    except CheckerFailed:
+        results.unlink(missing_ok=True)
+        raise
 
 
 def _for_student(grade: Grade, item: Item) -> Grade:

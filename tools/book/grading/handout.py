@@ -21,7 +21,7 @@ from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import assistants, grades, grading, solutions, steps, workspace
+from book.exercises import assistants, grades, grading, scripts, solutions, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
 from book.grading import kit, lateness, node_toolchains, origin, variant, workflow
@@ -69,6 +69,7 @@ def write(
     for concern in (*course.concerns, *lateness.offset_concerns(course)):
         terminal.warn(str(concern))
     install.ensure("handout" if any(item.is_of_chapter for item in course.items) else "text")
+    scripts.prepare([item.exercise for item in course.items])
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
         staging = Path(scratch) / "staging"
@@ -90,6 +91,14 @@ def write(
         f"{subject} in {shown(directory)}, without {'solutions' if several else 'its solution'}."
     )
     terminal.line(f"Students should start with {typed(directory / 'README.md')}.")
+    if any(item.exercise.task for item in course.items):
+        if origin.site():
+            terminal.line(f"It links the exercises at the prompt to {origin.site()}; try a link.")
+        else:
+            terminal.warn(
+                "the handout cannot link the exercises at the prompt to the site — set BOOK_URL to "
+                "the site's address, and write the handout again"
+            )
     if not any((directory / PAGES).rglob("core.wasm")):
         terminal.line(
             "Clusters in the pages play as recordings, which show terms instead of values. For "
@@ -116,6 +125,24 @@ def _files(exercise: Exercise) -> dict[str, str]:
         f"\nThen, in the folder with README.md:\n\n    ./check {exercise.id}\n"
     )
     return workspace.starter(exercise) | companions
+
+
+def address(exercise: Exercise) -> str:
+    """Returns the address of an exercise at the prompt with its seed. It is relative to the site's
+    root if that is unknown."""
+    query = f"?seed={exercise.seed}" if exercise.seed else ""
+    return f"{origin.site()}chapters/{exercise.chapter}.html{query}#exercise-{exercise.path.name}"
+
+
+def _in_browser(course: Course) -> str:
+    """Returns the README's section on the exercises at the prompt, if the course has any."""
+    link = "<{}>" if origin.site() else "`{}` on the book's site"
+    links = "".join(
+        f"* {item.exercise.title}: {link.format(address(item.exercise))}\n"
+        for item in course.items
+        if item.exercise.task
+    )
+    return links and (TEMPLATES / "IN_BROWSER.md").read_text("utf-8").replace("@LINKS@\n", links)
 
 
 def _brief(item: Item) -> str:
@@ -154,6 +181,7 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
         "@TITLE@": course.title or "Exercises",
         "@EXERCISES@\n": rows,
         "@LATE@\n": lateness.rules(course),
+        "@IN_BROWSER@\n": _in_browser(course),
         "@BOOK@\n": origin.instructions(),
         "@PACKAGES@": f"{_compiler_package()} {PACKAGES}",
         "@CODE_NAME@": _code_name(),
@@ -181,7 +209,7 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
     workspace.write(staging, {".gitignore": "build/\n", ".gitattributes": "* -text\n"} | rules)
     workspace.write(staging, workflow.files(course))
     if checked:
-        kit.write_grader(staging)
+        kit.write_grader(staging, any(item.exercise.task for item in course.items))
         kit.pin_container(staging)
         for name in SCRIPTS:
             (staging / name).chmod(0o755)

@@ -20,14 +20,15 @@ from book.common import process, terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import headers
-from book.exercises import checker, judge, workspace
+from book.exercises import checker, judge, scripts, workspace
 from book.exercises.build_tree import SOURCE, BuildTree
 from book.exercises.model import Exercise
 from book.grading import cross, prepared, symbols
-from book.grading.at_home import BUILD, MACHINES, MANIFEST, MUTANTS_DIR
+from book.grading.at_home import BUILD, MACHINES, MANIFEST, MODULE, MUTANTS_DIR
 from book.grading.handed_in import GIVEN
 from book.grading.prepared import Paper, Prepared
 from book.scenes import scenario_files
+from book.wasm import prompt
 from weave.digests import digest
 
 GRADER_DIR = ".judge"
@@ -38,9 +39,14 @@ CONTAINER = ".devcontainer/devcontainer.json"
 PLATFORMS = {"x86_64": "linux/amd64", "aarch64": "linux/arm64"}  # Docker's names
 
 
-def write_grader(staging: Path) -> None:
-    """Copies the grader's scripts and the modules that they import."""
+def write_grader(staging: Path, has_scripts: bool = False) -> None:
+    """Copies the grader's scripts and the modules that they import. The exercises at the prompt
+    also need their checker and the server."""
     pending, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
+    if has_scripts:
+        pending.append(checker.SCRIPT.with_name("script_worker.mjs"))
+        _copy(scripts.module(), staging / MODULE)
+        _copy(prompt.LICENSES, (staging / MODULE).with_name(prompt.LICENSES.name))
     while pending:
         if (script := pending.pop()) not in seen and script.is_file():
             seen.add(script)
@@ -70,7 +76,9 @@ def write(exercise: Exercise, folder: Path) -> None:
     given.mkdir(parents=True)
     if "exercise" in request:
         request["exercise"].pop("why", "")
-    if (prepared_paper := prepared.prepare(Paper(exercise))) is None:
+    if exercise.task:
+        request["exercise"].pop("files")
+    elif (prepared_paper := prepared.prepare(Paper(exercise))) is None:
         _hash_answer(exercise, request["exercise"], "says")
     elif exercise.kind == "compose":
         shutil.copy2(prepared_paper.paper.folder / prepared.PROGRAM, given)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import os
 import re
 
 from book.common import process
@@ -39,6 +40,17 @@ def public_address(address: str) -> str:
     if github := GITHUB.match(place):
         return f"https://github.com/{github[1]}"
     return scheme + "git@" * (user == "git@") + place
+
+
+def site() -> str:
+    """Returns the address of the teacher's site, as the workflow publishes it, or ""."""
+    if address := os.environ.get("BOOK_URL", "").strip():
+        return address.rstrip("/") + "/"
+    if not (github := GITHUB.search(remote())):
+        return ""
+    owner, name = github[1].split("/")
+    host = f"{owner.lower()}.github.io"
+    return f"https://{host}/" + f"{name}/" * (name.lower() != host)
 
 
 def instructions() -> str:

@@ -60,7 +60,8 @@ def files(name: str, plan: Syllabus) -> dict[str, str]:
     because some of its exercises reveal the answers to others.
     """
     title = name.replace("-", " ").capitalize()
-    everything = [each for each in model.load_all() if each.id not in plan.without]
+    # The syllabi are about building the server, so they leave out the exercises at the prompt.
+    everything = [e for e in model.load_all() if e.id not in plan.without and not e.task]
     generated, numbers, graded = {}, count(1), []
     weekly = [_sheets_of_week(row, everything) for row in plan.rows]
     for week, (row, due) in enumerate(zip(plan.rows, syllabus.due(plan.rows)), 1):

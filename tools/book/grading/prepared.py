@@ -103,8 +103,9 @@ class Prepared:
 
 def prepare(paper: Paper) -> Prepared | None:
     """Builds the exercise, or reuses an earlier build. Returns None for a prediction, which is only
-    compared as text, and for a step of the tutorial, which belongs to no stage."""
-    if paper.exercise.kind in ("predict", "step"):
+    compared as text, and for a step of the tutorial, which belongs to no stage. A script for the
+    prompt is not compiled either."""
+    if paper.exercise.kind in ("predict", "step") or paper.exercise.task:
         return None
     manifest, key = paper.folder / "known.json", digest(paper.digest, *cmake.options())
     with exclusive(paper.folder.with_name(paper.folder.name + ".lock")):

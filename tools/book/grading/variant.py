@@ -2,8 +2,9 @@
 select.
 
 `variants = 1`, the default, renumbers scenarios, and must keep producing the same sheets.
-`variants = 2` also varies the programs of predictions and the log indexes of compositions. A Fill,
-a Hunt and a Kill have no variants: the answer to the first two is the book's own text.
+`variants = 2` also varies the programs of predictions and the log indexes of compositions. Both
+vary the exercises at the prompt. A Fill, a Hunt and a Kill have no variants: the answer to the
+first two is the book's own text.
 """
 
 from __future__ import annotations
@@ -17,7 +18,7 @@ from pathlib import Path
 
 from book.common.paths import BUILD, EXERCISES
 from book.common.refusal import Refusal
-from book.exercises import judge, model, workspace
+from book.exercises import judge, model, scripts, workspace
 from book.exercises.model import SCENARIO, Exercise, Expect
 from book.grading import program_variant
 from book.scenes import scenario_files
@@ -41,6 +42,8 @@ INDEX_IN_PATTERN = re.compile(r"(?<![\w-])(?=[12]\d\b|1\[2-9\]|\[2-9\]\\d)")
 def for_seed(exercise: Exercise, seed: int, version: int = 1) -> Exercise:
     """The exercise for a course with this `seed` and this value of `variants`. An exercise without
     variants is returned as it is."""
+    if seed and exercise.task:
+        return _script(replace(exercise, seed=seed))
     if seed and version > 1 and (exercise.kind == "predict" or exercise.expects):
         return _second_version(exercise, seed)
     if not seed or not exercise.plays:
@@ -69,6 +72,17 @@ def siblings(exercise: Exercise) -> list[Exercise]:
         for each in dict.fromkeys([public, *(_forms(public) if cycles else [])])
         if each != exercise
     ]
+
+
+def _script(exercise: Exercise) -> Exercise:
+    """Returns an exercise at the prompt with the keys and values of its seed."""
+    answers = [exercise.text(name) for name in (ANSWER, SOLUTION)]
+    *hints, brief, starter, solution = scripts.varied(
+        exercise, [*exercise.hints, exercise.text(BRIEF)], answers
+    )
+    folder = VARIANTS_DIR / exercise.saved_id
+    workspace.write(folder, {BRIEF: brief, ANSWER: starter, SOLUTION: solution})
+    return replace(exercise, path=folder, hints=tuple(hints))
 
 
 def _second_version(exercise: Exercise, seed: int) -> Exercise:

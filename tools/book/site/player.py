@@ -34,7 +34,7 @@ SERVICE_WORKER = "sw.js"
 LIBRARIES = ("drawing", "judge")  # folders of tools/ that the scripts import
 LIBRARY_IMPORT = re.compile(rf'"((?:\.\./)*)(?:\.\./){{3}}({"|".join(LIBRARIES)})/')
 # The prompt's scripts lie in a folder below the player's, one level nearer to what they import.
-PROMPT_IMPORT = re.compile(r'"((?:\.\./)+)\.\./(?:play/js/|\.\./(?=drawing/))')
+PROMPT_IMPORT = re.compile(r'"((?:\.\./)+)\.\./(?:play/js/|\.\./(?=(?:drawing|judge)/))')
 SCRIPT_ADDRESS = re.compile(r'"([\w./-]+\.js)"')
 # These sources import npm packages, so only their bundles can run in a browser.
 BUNDLED = ("exercises/editor.js", "exercises/zip.js", "compiler/worker.js", "compiler/runner.js")
@@ -172,10 +172,11 @@ def _sources(root: Path, exercises: list[model.Exercise]) -> dict[str, bytes]:
 
 
 def _relocated(path: Path) -> bytes:
-    """A file's contents. In a script, imports of LIBRARIES point to their copies in the site."""
+    """A file's contents. In a script, imports of LIBRARIES and of the prompt point to their
+    copies in the site."""
     if path.suffix != ".js":
         return path.read_bytes()
-    text = path.read_text(encoding="utf-8")
+    text = path.read_text(encoding="utf-8").replace('"../../../prompt/js/', '"../prompt/')
     return LIBRARY_IMPORT.sub(lambda found: f'"{found[1] or "./"}{found[2]}/', text).encode()
 
 

@@ -67,8 +67,9 @@ def sections(rows: list[str], page: str) -> tuple[Section, ...]:
 
 
 def practice(slug: str) -> int:
-    """Returns the total minutes of a chapter's exercises."""
-    return sum(model.load(file.parent).minutes for file in files(slug))
+    """Returns the total minutes of a chapter's exercises. Those at the prompt have their own sheet."""
+    exercises = (model.load(file.parent) for file in files(slug))
+    return sum(exercise.minutes for exercise in exercises if not exercise.task)
 
 
 def files(slug: str) -> list[Path]:

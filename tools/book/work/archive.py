@@ -83,6 +83,8 @@ def read(file: Path) -> None:
             practice = found or browser_files.find(root)
             if practice is None:
                 raise Refusal(f"{shown(file)} contains no exercise of this book")
+            if model.SEED_FOLDER.fullmatch(practice.name):
+                practice = practice.parent
             marks, of_browser = _marks(practice, file), browser_files.read(practice)
             imported = 0
             for each in exercises:
@@ -96,8 +98,8 @@ def read(file: Path) -> None:
         terminal.line(f"{shown(file)} contains nothing new.")
     if of_browser:
         terminal.line(
-            "Repairs, edits of listings, texts to restore and wins in Break it open only in a "
-            f"browser; {command()} export includes them."
+            "Repairs, edits of listings, texts to restore, answers for a course's seed and wins in "
+            f"Break it open only in a browser; {command()} export includes them."
         )
     terminal.line(f"{command()} list shows your progress.")
 

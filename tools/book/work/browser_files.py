@@ -1,6 +1,7 @@
 """Keeps the work that only the pages can show, from `./book import` until `./book export`.
 
 Each repair, edit of a listing, text behind *Restore my text* and win in *Break it* is one file.
+So is each answer to a seed's variant of an exercise at the prompt.
 Only tools/site/play/js/exercises/work.js interprets their contents.
 """
 
@@ -28,7 +29,8 @@ def find(root: Path) -> Path | None:
 def read(practice: Path) -> dict[str, bytes]:
     """Returns the files' contents by their paths below `practice`."""
     found = {}
-    for file in sorted((practice / FOLDER).rglob("*.json")):
+    seeded = practice.glob("seed-[0-9]*/*/*/answer.txt")
+    for file in sorted([*(practice / FOLDER).rglob("*.json"), *seeded]):
         path = file.relative_to(practice).as_posix()
         if is_junk_file(file.name):
             continue

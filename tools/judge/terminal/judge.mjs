@@ -16,10 +16,12 @@ import { carried, missingBases, updated } from "../carry.js";
 import { hiddenInvariants, judge, survivors } from "../code.js";
 import { compose, runProgram } from "../compose.js";
 import { hidden, predict } from "../predict.js";
+import { varied, variedScript } from "../seeds.js";
 import { Unbalanced, solved } from "../steps.js";
 import { PATIENT } from "../tests.js";
 import { NativeNode } from "./native_node.mjs";
 import { Program, endAll } from "./program.mjs";
+import { replay } from "./script.mjs";
 
 const WAYS = {
   predict: ({ exercise, files }) => predict(exercise, files, saltedHash(exercise.salt)),
@@ -32,6 +34,14 @@ const WAYS = {
   compose: async ({ exercise, files }) =>
     compose(new NativeNode((await build("")).program), exercise, files),
   perform: async ({ files }) => runProgram((await build("")).program, files),
+  replay,
+  vary: ({ exercise, texts, answers }) => ({
+    passed: true,
+    lines: [
+      ...texts.map((text) => varied(text, exercise)),
+      ...answers.map((text) => variedScript(text, exercise)),
+    ],
+  }),
   code: ({ exercise, files, names }) => judge(exercise, files, world(exercise, names)),
   survivors: ({ exercise, names }) => survivors(exercise, world(exercise, names)),
   carry: ({ tutorial, number, saved }) => edited(() => carried(tutorial, number, saved)),

@@ -22,8 +22,9 @@ from book.checks import (
     wasm,
 )
 from book.checks.default import LAST_BUILD
+from book.checks.exercises import check_scripts
 from book.checks.outcome import Check, Depth
-from book.checks.places import BOOK, PLAYER, TREE, WEAVE
+from book.checks.places import BOOK, CHECKER, PLAYER, TREE, WEAVE
 from book.checks.registrations.common import long_check
 
 PAGES_COMPILER = (
@@ -82,6 +83,14 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "package-lock.json"),
             depth=Depth.DEEP,
             has_tests=True,
+        ),
+        long_check(
+            "exercises-prompt",
+            "at the prompt, starters fail as stated, right answers pass, and wrong answers fail",
+            check_scripts,
+            (*PROMPT_SHELL, *CHECKER, "exercises", "tools/book/exercises"),
+            depth=Depth.DEEP,
+            after=("prompt",),  # which builds the module
         ),
         long_check(
             "prompt-sessions",

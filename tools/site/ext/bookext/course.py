@@ -16,6 +16,7 @@ from sphinx.util.rst import escape
 
 from book.exercises.model import Exercise
 from book.grading import course as courses
+from book.grading import handout, origin
 from book.grading.handout_pages import EXTRA_PAGES, main_pages, tasks
 from bookext import (
     build,
@@ -86,7 +87,12 @@ class Exercises(exercises.Exercises):
         return f"$ ./check {exercise.id}"
 
     def editor(self, exercise):
-        return []
+        if not exercise.task:
+            return []
+        address = handout.address(exercise)
+        if origin.site():
+            return [self.say(f"`Solve this exercise at the prompt <{address}>`__.")]
+        return [self.say(f"To solve this exercise at the prompt, open ``{address}`` on the site.")]
 
     def solution(self, exercise):
         return []

@@ -60,8 +60,9 @@ def place(app: Sphinx) -> None:
 
 
 def has_prompt(body: str) -> bool:
-    """Whether a page's HTML has a session of `shell` that the page can play."""
-    return escape('"playable": true') in body
+    """Whether a page's HTML has a session of `shell` that the page can play, or an exercise at the
+    prompt."""
+    return escape('"playable": true') in body or '<raft-exercise class="script"' in body
 
 
 def page(app, pagename, templatename, context, doctree):

@@ -50,7 +50,8 @@ def _place(data):
     text = json.dumps(data, ensure_ascii=False).replace(
         "<", "\\u003c"
     )  # no end of the script within it
-    kind = f' class="{CLASSES[data["kind"]]}"' if data["kind"] in CLASSES else ""
+    classes = "script" if "task" in data else CLASSES.get(data["kind"])
+    kind = f' class="{classes}"' if classes else ""
     return raw(
         f'<raft-exercise{kind} style="--rows:{rows}">'
         f'<script type="application/json">{text}</script></raft-exercise>'

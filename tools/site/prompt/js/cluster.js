@@ -91,7 +91,7 @@ export class Cluster {
 
   /** `module` is a WebAssembly.Module or its bytes. */
   static async load(module, { seed = 1, maxMemoryBytes = MAX_MEMORY_BYTES, recorder = null } = {}) {
-    const cluster = Object.assign(new Cluster(), { recorder });
+    const cluster = Object.assign(new this(), { recorder });
     const maximum = maxMemoryBytes / PAGE_BYTES;
     cluster.#memory = new WebAssembly.Memory({ initial: INITIAL_PAGES, maximum });
     const loaded = await WebAssembly.instantiate(module, cluster.#imports(maxMemoryBytes));

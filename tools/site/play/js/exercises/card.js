@@ -11,7 +11,7 @@ import { same } from "./texts.js";
 
 export class Card {
   constructor(article, exercise) {
-    Object.assign(this, { article, exercise, marks: new Marks(exercise.id) });
+    Object.assign(this, { article, exercise, marks: new Marks(exercise.savedAs ?? exercise.id) });
     this.mark = make("span", { class: "ex-mark" });
     article.querySelector(".exercise-meta").append(this.mark);
     this.seen = this.files; // what the browser kept when we last looked

@@ -12,9 +12,10 @@ const MAX_OUTPUT_CHARACTERS = 150000; // of all tests together
 export class Report {
   /** goTo(file, line, column) leads into the editor. */
   constructor(exercise, goTo) {
-    const { pack, files, reads = {} } = exercise;
+    const { pack, task, files, reads = {} } = exercise;
     const title = translated(exercise.title);
-    const said = pack ? _("What the program printed") : _("Output of the nodes");
+    const output = task ? _("Output of the run") : _("Output of the nodes");
+    const said = pack ? _("What the program printed") : output;
     Object.assign(this, { goTo, known: Object.keys({ ...files, ...reads }) });
     this.outcome = make("p", { class: "ex-outcome", role: "status" });
     this.bar = make("progress", { "aria-label": title, max: 1 });

@@ -9,6 +9,7 @@ import { Card } from "./card.js";
 import { Dock, wide } from "./dock.js";
 import { Offer } from "./offer.js";
 import { Audience, Player, Reader } from "./referee.js";
+import { scriptPanel, withSeed } from "./script.js";
 import { isUnavailable } from "./supplies.js";
 import { TextEditor } from "./text_editor.js";
 import { inTheTerminal } from "./texts.js";
@@ -54,12 +55,14 @@ class RaftExercise extends HTMLElement {
         exercise,
       );
     if (exercise.kind === "step") return this.#openStep(exercise);
-    const card = new Card(this.closest("article.exercise"), exercise);
-    if (exercise.kind in REFEREES)
+    const article = this.closest("article.exercise");
+    const card = new Card(article, exercise.task ? withSeed(exercise, article) : exercise);
+    if (exercise.task) scriptPanel(this, card);
+    else if (exercise.kind in REFEREES)
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);
     else if (location.protocol === "file:") this.#hasNoServer();
     else new Offer(this, card, () => compilerPanel(this, card));
-    if (!this.querySelector(".ex-unserved")) this.#foldCommands();
+    if (!card.exercise.seed && !this.querySelector(".ex-unserved")) this.#foldCommands();
     this.classList.add("alive");
     isUnavailable(exercise).then((unavailable) => {
       if (unavailable)

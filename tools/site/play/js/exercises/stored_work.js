@@ -6,6 +6,7 @@ import { allWins, itemsOfWins } from "../broken/wins.js";
 import { allEdits, forgetUnsaved, itemsOfEdits } from "../listings/edits.js";
 import { differ, joined, keepsSolved, setAside } from "./entries.js";
 import { keepAllOrNothing, kept } from "./marks.js";
+import { isKnown } from "./work.js";
 
 export const storedWork = () => ({ entries: kept(), edits: allEdits(), wins: allWins() });
 
@@ -30,7 +31,7 @@ function store({ entries = {}, edits = {}, wins = [] }) {
 export function addWork(work, known) {
   const local = storedWork();
   const [mine, theirs] = [local.entries, work.entries];
-  const ids = Object.keys(theirs).filter((id) => known.includes(id));
+  const ids = Object.keys(theirs).filter((id) => isKnown(id, known));
   const names = Object.keys(work.edits);
   const edited = names.filter(
     (name) => ![undefined, work.edits[name].text].includes(local.edits[name]?.text),
@@ -50,7 +51,8 @@ export function addWork(work, known) {
     unknown: Object.keys(theirs).filter((id) => !ids.includes(id) && theirs[id].files),
     replaced: ids.filter((id) => differ(mine[id], theirs[id]) && !solved.includes(id)),
     solved,
-    extra: known.filter((id) => mine[id]?.files && !theirs[id]?.files),
+    extra: Object.keys(mine).filter(
+(id) => isKnown(id, known) && mine[id]?.files && !theirs[id]?.files),
     edited,
   };
 }

@@ -9,6 +9,7 @@ export const isCode = ({ kind }) => kind !== "predict" && kind !== "compose";
 
 function productsOf(exercise) {
   if (isCode(exercise)) return ["scripts", "compiler", packOf(exercise)];
+  if (exercise.task) return ["prompt"];
   if (exercise.pack) return [packOf(exercise)];
   return exercise.kind === "compose" ? ["node"] : [];
 }
@@ -36,7 +37,8 @@ export async function prepare(exercise, referee, progress) {
     await referee.warmUp?.(progress);
     return;
   }
-  if (exercise.pack) await pack(packStep);
+  if (exercise.task) await need("prompt", as(_("Compiling the server")));
+  else if (exercise.pack) await pack(packStep);
   else if (exercise.kind === "compose") await need("node", as(_("Compiling the Raft core")));
   await referee.prepare(progress);
 }

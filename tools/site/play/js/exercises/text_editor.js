@@ -50,6 +50,14 @@ export class TextEditor {
     this.text.value = files[FILE];
   }
 
+  /** Adds a line at the end, as if the reader had typed it. */
+  append(line) {
+    const { text } = this;
+    text.value += `${/[^\n]$/.test(text.value) ? "\n" : ""}${line}\n`;
+    text.scrollTop = text.scrollHeight;
+    text.dispatchEvent(new Event("input"));
+  }
+
   focus() {
     this.text.focus();
   }

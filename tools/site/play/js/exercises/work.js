@@ -13,10 +13,13 @@ const MARKS = "practice/progress.json";
 // The graders of all releases skip a folder whose name starts with a dot.
 const BROWSER = "practice/.browser";
 const FORMAT = 1; // of the files in that folder
-const ANSWER = /^(?:.*?\/)?([\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
-const PART = /(?:^|\/)\.browser\/(?:restore\/([\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
+const ANSWER = /^(?:.*?\/)??((?:seed-\d+\/)?[\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
+const PART = /(?:^|\/)\.browser\/(?:restore\/((?:seed-\d+\/)?[\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
 const PROGRESS = /(^|\/)progress\.json$/;
 const OF_MACOS = /(^|\/)(__MACOSX\/|\._)/;
+
+/** Whether an entry belongs to a `known` exercise, or to its variant for a seed: see script.js. */
+export const isKnown = (id, known) => known.includes(id.replace(/^seed-\d+\//, ""));
 
 export const isWork = (path) =>
   !OF_MACOS.test(path) && [ANSWER, PART, PROGRESS].some((kind) => kind.test(path));

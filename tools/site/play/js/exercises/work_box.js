@@ -7,7 +7,7 @@ import { chosen, download } from "../save.js";
 import { othersOf } from "./entries.js";
 import { CAME } from "./marks.js";
 import { addWork, startAgain, storedWork, takeAnswers, takeEdits } from "./stored_work.js";
-import { filesOf, isWork, workOf } from "./work.js";
+import { filesOf, isKnown, isWork, workOf } from "./work.js";
 
 const NAME = "raft-work.zip";
 const WORDS = _(
@@ -80,7 +80,7 @@ async function open(onProgress) {
   const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
   const work = workOf(unzip(name, bytes, isWork));
-  if (!known.some((id) => id in work.entries) && !contentsOf({ ...work, entries: {} }))
+  if (!Object.keys(work.entries).some((id) => isKnown(id, known)) && !contentsOf({ ...work, entries: {} }))
     throw new Error(_("{name} contains no exercise of this book", { name }));
   const result = addWork(work, known);
   dispatchEvent(new Event(CAME));

@@ -36,6 +36,10 @@ export class Recorder {
   #processes = new WeakSet(); // that have had a story
   #count = 0;
 
+  constructor(maxStories = MAX_STORIES) {
+    this.maxStories = maxStories;
+  }
+
   /** Returns the story of a call that a command is about to make, if the call gets one. */
   begin(process, path, context) {
     const { command, cluster } = process;
@@ -56,7 +60,7 @@ export class Recorder {
 
   /** Adds a story. One of the older half goes, if possible one whose outcome is final. */
   add(story) {
-    if (this.stories.length >= MAX_STORIES) {
+    if (this.stories.length >= this.maxStories) {
       const others = this.stories.filter((each) => each !== this.pinned);
       const old = others.slice(0, MAX_STORIES / 2).find((each) => !each.isOpen) ?? others[0];
       this.stories.splice(this.stories.indexOf(old), 1);

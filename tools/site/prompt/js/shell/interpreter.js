@@ -9,6 +9,7 @@ import { Pipe } from "./pipe.js";
 
 const DISCARD = { write() {} };
 const MAX_NESTING = 20;
+const MAX_WORD_CHARACTERS = 1 << 22; // well above the servers' limit for a request
 
 export const subshell = (scope, changes = {}) => ({
   ...scope,
@@ -86,9 +87,14 @@ async function valueOf({ text, variable, list }, scope) {
   return output.replaceAll("\0", "").replace(/\n+$/, "");
 }
 
+function bounded(text) {
+  if (text.length > MAX_WORD_CHARACTERS) lack(_("This page lacks the memory for so long a text."));
+  return text;
+}
+
 async function expandToText(word, scope) {
   let text = "";
-  for (const part of word) text += await valueOf(part, scope);
+  for (const part of word) text = bounded(text + (await valueOf(part, scope)));
   return text;
 }
 
@@ -99,7 +105,7 @@ async function expandToFields(word, scope) {
     const value = await valueOf(part, scope);
     (part.isQuoted ? [value] : value.split(/[ \t\n]+/)).forEach((piece, i) => {
       if (i > 0) fields.push(null);
-      if (piece || part.isQuoted) fields.push((fields.pop() ?? "") + piece);
+      if (piece || part.isQuoted) fields.push(bounded((fields.pop() ?? "") + piece));
     });
   }
   return fields.filter((field) => field !== null).map(normalized);

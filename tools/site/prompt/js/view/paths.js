@@ -64,6 +64,13 @@ export class Paths {
     }
   }
 
+  /** Opens the chart of a story that `draw` has shown. */
+  open(story) {
+    const fold = this.#folds.get(story);
+    fold.element.open = true;
+    fold.draw();
+  }
+
   #toggle(fold) {
     const recorder = this.#recorder;
     if (!fold.element.open) {

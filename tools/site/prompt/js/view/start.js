@@ -4,27 +4,20 @@
 import { _ } from "../../../../drawing/language.js";
 import { BuildStatus } from "../../../play/js/build_status.js";
 import { button, make } from "../../../play/js/dom.js";
-import { fetched } from "../../../play/js/fetched.js";
-import { gunzipped } from "../../../play/js/gunzip.js";
 import { need, stateOf } from "../../../play/js/products.js";
-
-let server; // the compiled module, which all prompts of a page share
+import { compiledServer } from "./server.js";
 
 async function load(onProgress, status) {
   await need("prompt", onProgress);
   status.progress(_("Starting the servers …"), {});
-  const compile = async () =>
-    WebAssembly.compile(await gunzipped(await fetched("raftetcd.wasm.gz", "arrayBuffer")));
-  const [{ Prompt }, module] = await Promise.all([import("./prompt.js"), server ?? compile()]);
-  server = module;
-  return Prompt;
+  return Promise.all([import("./prompt.js"), compiledServer()]);
 }
 
 async function open(box, session, blocks) {
   const status = new BuildStatus();
   box.replaceChildren(status.box);
   const building = _("The server is being compiled, which takes a few minutes.");
-  const Prompt = await status.run(building, (onProgress) => load(onProgress, status));
+  const [{ Prompt }, server] = await status.run(building, (onProgress) => load(onProgress, status));
   const prompt = new Prompt(server, session, blocks);
   await prompt.start();
   box.replaceChildren(prompt.element);

@@ -1,0 +1,109 @@
+// The exercise v3-api/take-exactly-one.
+import { N_, _ } from "../../../../drawing/language.js";
+import { keyRange } from "../etcdctl/kv.js";
+import { covers, pairOf } from "../replay/calls.js";
+import { refuseFaults } from "./faults.js";
+
+const POLL_MS = 100;
+const MIN_CUT_MS = 5000; // the other members elect a leader in that time
+
+export class Stock {
+  // After the timeout, the stock looks the same in the first two cases.
+  static CASES = [
+    { title: N_("Your first attempt is lost, and Bob comes right after it"), bob: "after" },
+    { title: N_("Your first attempt is committed, and Bob comes last"), bob: "last", isKept: true },
+    { title: N_("Your first attempt is lost, and Bob comes last"), bob: "last" },
+    { title: N_("Bob comes just before your first attempt"), bob: "before", isKept: true },
+  ];
+
+  refusal = refuseFaults;
+  #firstAttempt = null;
+  #bobsRevision = 0;
+
+  constructor(vary, situation) {
+    Object.assign(this, { situation, key: vary("shop/stock"), count: Number(vary("50")) });
+  }
+
+  async prepare(run) {
+    await run.put(this.key, this.count);
+    run.say(_("{key} is {count}.", this));
+  }
+
+  /** Cuts off the leader, so that the first attempt is in its log alone. */
+  async beforeWrite(run, call) {
+    if (this.#firstAttempt || !call.mayStore(this.key)) return;
+    this.#firstAttempt = call;
+    const { cluster } = run;
+    if (this.situation.bob === "before") await this.#letBobTakeOne(run);
+    const leader = [...cluster.members.keys()].find((name) => cluster.look(name).role === "leader");
+    if (leader !== call.member) {
+      const targetID = `${BigInt(`0x${cluster.look(call.member).id}`)}`;
+      await run.request("/maintenance/transfer-leadership", { targetID }, leader);
+    }
+    await cluster.sleep(POLL_MS); // every member gets the earlier entries
+    const others = [...cluster.members.keys()].filter((name) => name !== call.member);
+    const cut = this.situation.isKept ? others : [call.member];
+    for (const name of cut) cluster.cut(name);
+    run.say(_("The network fails just before your write."));
+    run.act(() => this.#recover(run, call, cut));
+  }
+
+  /** The members return one by one, so that the first cannot win against a longer log. */
+  async #recover(run, call, cut) {
+    const { cluster } = run;
+    const waitUntil = async (condition) => {
+      do await cluster.sleep(POLL_MS);
+      while (!condition());
+    };
+    await cluster.sleep(MIN_CUT_MS);
+    await waitUntil(() => call.endedAt !== null);
+    for (const name of cut) {
+      cluster.heal(name);
+      await waitUntil(() => {
+        const [healed, own] = [name, call.member].map((each) => cluster.look(each));
+        return healed.leader && healed.leader === own.leader && call.entry?.isSettled !== false;
+      });
+    }
+    run.say(_("The network works again."));
+    if (this.situation.bob === "after") await this.#letBobTakeOne(run);
+  }
+
+  async finish(run) {
+    if (!this.#bobsRevision) await this.#letBobTakeOne(run);
+  }
+
+  async #letBobTakeOne(run) {
+    const { kvs = [] } = await run.request("/kv/range", keyRange(this.key));
+    const left = kvs.map(pairOf)[0]?.value - 1;
+    if (Number.isNaN(left)) return; // the goal names the write that is to blame
+    this.#bobsRevision = Number((await run.put(this.key, left)).header.revision);
+    run.say(_("Bob takes one item."));
+  }
+
+  goals(run) {
+    return [[_("you take exactly one item in every case"), this.#failure(run)]];
+  }
+
+  #failure({ calls, history }) {
+    const { key } = this;
+    const writes = calls.filter((call) => call.mayStore(key));
+    if (!writes.length) return { problem: _("No command sent a write of {key} to a member.", this) };
+    const changes = history.filter((change) => change.key === key);
+    let taken = 0;
+    for (const [at, { value, revision, isDeletion }] of changes.entries()) {
+      if (at === 0 || revision === this.#bobsRevision) continue;
+      const call = calls.find((each) => each.revision === revision);
+      const values = { key, from: changes[at - 1].value, to: value };
+      if (isDeletion) return { problem: _("This request deleted {key}.", values), call };
+      if (value !== `${values.from - 1}`)
+        return { problem: _("This write changed the stock from {from} to {to}.", values), call };
+      if (++taken > 1)
+        return { problem: _("This write took a second item, from {from} to {to}.", values), call };
+    }
+    if (!taken) return { problem: _("None of your writes took an item."), call: writes.at(-1) };
+    const isGuard = (compare) => covers(compare, key) && compare.target !== "CREATE";
+    const call = writes.find(({ request }) => !request.compare?.some(isGuard));
+    const problem = _("This write does not compare {key}, so it could undo Bob's change.", this);
+    return call ? { problem, call } : null;
+  }
+}
