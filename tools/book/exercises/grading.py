@@ -22,7 +22,16 @@ from book.common import saved, terminal
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.exercises import github, hidden_tests, judge, migration, model, releases, scripts, workspace
+from book.exercises import (
+    github,
+    hidden_tests,
+    judge,
+    migration,
+    model,
+    releases,
+    scripts,
+    workspace,
+)
 from book.exercises.checker import CheckerFailed
 from book.exercises.grades import Grade, plain, total
 from book.exercises.model import Edit, Exercise

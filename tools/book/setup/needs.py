@@ -657,7 +657,12 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "project": _without(COMPILE, "unifdef") + JSON + SANDBOX,
     "project-class": COMPILE + JSON + SANDBOX + PROJECT_LANGUAGES,
     "dates": DATES,
-    "prompt": UNIFDEF + SYMBOLS + NODE + JSON + EDITOR + _only(WASM, "clang-19", "lld-19", "binaryen"),
+    "prompt": UNIFDEF
+    + SYMBOLS
+    + NODE
+    + JSON
+    + EDITOR
+    + _only(WASM, "clang-19", "lld-19", "binaryen"),
     "text": TEXT + WATCH,
     "read": TEXT + WATCH + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,

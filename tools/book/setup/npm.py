@@ -21,7 +21,13 @@ from weave.digests import digest
 
 LOGS = BUILD / "setup"
 # The options of `npm ci` for each dependency group.
-OPTIONS: dict[str, list[str]] = {"read": ["--omit=dev"], "prompt": ["--omit=dev"], "test": [], "deep": [], "bare": []}
+OPTIONS: dict[str, list[str]] = {
+    "read": ["--omit=dev"],
+    "prompt": ["--omit=dev"],
+    "test": [],
+    "deep": [],
+    "bare": [],
+}
 VERSION = "10.9.2"  # 11 does not run on Debian 12's Node
 SHA512 = "iriPEPIkoMYUy3F6f3wwSZAU93E0Eg6cHwIR6jzzOXWSy+SD/rOODEs74cVONHKSx2obXtuUoyidVEhISrisgQ=="
 OWN = BUILD / "npm" / VERSION

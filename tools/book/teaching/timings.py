@@ -67,7 +67,7 @@ def sections(rows: list[str], page: str) -> tuple[Section, ...]:
 
 
 def practice(slug: str) -> int:
-    """Returns the total minutes of a chapter's exercises. Those at the prompt have their own sheet."""
+    """Returns the total minutes of a chapter's exercises, except those at the prompt."""
     exercises = (model.load(file.parent) for file in files(slug))
     return sum(exercise.minutes for exercise in exercises if not exercise.task)
 

@@ -28,6 +28,7 @@ import { checkOffline } from "./offline.mjs";
 import { checkOldBrowser } from "./old_browser.mjs";
 import { checkPlayer } from "./play.mjs";
 import { checkPrompt } from "./prompt.mjs";
+import { checkPromptExercises } from "./prompt_exercises.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
 import { checkSlides } from "./slides.mjs";
 import { checkTerms, checkTranslatedTerms } from "./terms.mjs";
@@ -566,6 +567,7 @@ const queue = [
   checkEdition,
   checkReading,
   () => checkPrompt({ check, axe, sideways, browser, root }),
+  () => checkPromptExercises({ check, axe, sideways, browser, root }),
   () => checkFirstScreens({ check, browser, root }, chapters),
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,

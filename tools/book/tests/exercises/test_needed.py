@@ -31,7 +31,7 @@ def test_implementations_are_needed_but_other_users_of_a_header_are_not():
 
 @pytest.mark.parametrize(
     "exercise",
-    [e for e in model.load_all() if e.kind not in ("predict", "step")],
+    [e for e in model.load_all() if e.kind not in ("predict", "step") and not e.task],
     ids=lambda e: e.id,
 )
 def test_a_first_check_is_small_and_compiles_the_edited_files(exercise):

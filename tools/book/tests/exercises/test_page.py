@@ -24,12 +24,12 @@ def test_an_expression_is_as_javascript_takes_it():
 def test_what_needs_no_compiler_is_judged_by_texts_and_by_the_node():
     judged = [e for e in model.load_all() if page.judges(e)]
     assert {e.kind for e in judged} == {"predict", "compose"}
-    assert all(e.kind == "predict" or e.plays for e in judged)
+    assert all(e.kind == "predict" or e.plays or e.task for e in judged)
     for exercise in judged:
         told = page.data(exercise)
         assert list(told["files"]) == ["answer.txt"]
         assert bool(told.get("says")) == (exercise.kind == "predict")
-        assert bool(told.get("expects")) == (exercise.kind == "compose")
+        assert bool(told.get("expects") or told.get("task")) == (exercise.kind == "compose")
 
 
 def test_every_exercise_is_judged_in_a_page_unless_it_needs_a_library():

@@ -110,7 +110,7 @@ def test_a_composition_needs_the_index_of_its_seed() -> None:
 def test_the_page_lists_the_compositions_that_do_not_vary() -> None:
     page = (ROOT / "docs" / "teaching" / "grading.rst").read_text(encoding="utf-8")
     section = page.partition("Exercises that do not vary\n")[2].partition("Partial credit for")[0]
-    unvaried = {each.id for each in EVERY if each.kind == "compose" and not each.expects}
+    unvaried = {e.id for e in EVERY if e.kind == "compose" and not e.expects and not e.task}
     assert set(re.findall(r"^\* ``(.+)``", section, re.MULTILINE)) == unvaried
     for name in re.findall(r"``([\w-]+/[\w-]+)``", section):
         exercise = model.find(name, EVERY)

@@ -52,7 +52,8 @@ export function addWork(work, known) {
     replaced: ids.filter((id) => differ(mine[id], theirs[id]) && !solved.includes(id)),
     solved,
     extra: Object.keys(mine).filter(
-(id) => isKnown(id, known) && mine[id]?.files && !theirs[id]?.files),
+      (id) => isKnown(id, known) && mine[id]?.files && !theirs[id]?.files,
+    ),
     edited,
   };
 }

@@ -13,8 +13,10 @@ const MARKS = "practice/progress.json";
 // The graders of all releases skip a folder whose name starts with a dot.
 const BROWSER = "practice/.browser";
 const FORMAT = 1; // of the files in that folder
-const ANSWER = /^(?:.*?\/)??((?:seed-\d+\/)?[\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
-const PART = /(?:^|\/)\.browser\/(?:restore\/((?:seed-\d+\/)?[\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
+const ANSWER =
+  /^(?:.*?\/)??((?:seed-\d+\/)?[\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
+const PART =
+  /(?:^|\/)\.browser\/(?:restore\/((?:seed-\d+\/)?[\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
 const PROGRESS = /(^|\/)progress\.json$/;
 const OF_MACOS = /(^|\/)(__MACOSX\/|\._)/;
 

@@ -80,7 +80,10 @@ async function open(onProgress) {
   const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
   const work = workOf(unzip(name, bytes, isWork));
-  if (!Object.keys(work.entries).some((id) => isKnown(id, known)) && !contentsOf({ ...work, entries: {} }))
+  if (
+    !Object.keys(work.entries).some((id) => isKnown(id, known)) &&
+    !contentsOf({ ...work, entries: {} })
+  )
     throw new Error(_("{name} contains no exercise of this book", { name }));
   const result = addWork(work, known);
   dispatchEvent(new Event(CAME));

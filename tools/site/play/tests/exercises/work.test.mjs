@@ -20,6 +20,7 @@ test("what is saved in one browser is opened in another", () => {
     entries: {
       "log/one": { ...local, others, passed: [checksumOf(others[3])] },
       "raft/two": { ...imported, files: { "code/a/b.cpp": "int ü;\n" }, compiled: ["0a1b2c3d"] },
+      "seed-2027/log/one": { ...imported, others: [local.files] },
       "raft/seen": { state: "shown", hints: 3, tries: 0 },
       "raft/again": { ...STARTED, others: [local.files] },
     },
@@ -34,7 +35,10 @@ test("what is saved in one browser is opened in another", () => {
   for (const path of paths) assert.match(path, /^[\w./-]+$/);
   assert.deepEqual(
     paths.filter((path) => !path.startsWith("practice/.browser/")),
-    ["practice/log/one/answer.txt", "practice/raft/two/code/a/b.cpp", "practice/progress.json"],
+    [
+      ...["practice/log/one/answer.txt", "practice/raft/two/code/a/b.cpp"],
+      ...["practice/seed-2027/log/one/answer.txt", "practice/progress.json"],
+    ],
   );
 });
 

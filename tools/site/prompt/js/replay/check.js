@@ -19,7 +19,9 @@ export const casesOf = (exercise) => TASKS[exercise.task].CASES ?? [{}];
 /** Returns why a script is not run at all, or "". */
 export function excessOf(script) {
   const fits = linesOf(script).length <= LIMITS.lines && script.length <= LIMITS.characters;
-  return fits ? "" : _("A script may have at most {lines} lines and {characters} characters.", LIMITS);
+  return fits
+    ? ""
+    : _("A script may have at most {lines} lines and {characters} characters.", LIMITS);
 }
 
 /** Resolves to a Run of a script in one case. The run can take more lines. */

@@ -76,7 +76,10 @@ export class Copy {
     const changes = history.filter(({ key }) => key.startsWith(this.prefix));
     const write = calls.find((call) => changes.some(({ revision }) => revision === call.revision));
     if (write)
-      return { problem: _("The client must not change the keys under {prefix}.", this), call: write };
+      return {
+        problem: _("The client must not change the keys under {prefix}.", this),
+        call: write,
+      };
     const watches = calls.filter(({ path }) => path === "/watch");
     const running = watches.filter(({ endedAt }) => endedAt === null);
     const call = running.at(-1) ?? watches.at(-1);

@@ -31,7 +31,9 @@ export class FormerHolder {
       await run.put(lock, "", { lease });
     }
     const [ada, bob] = this.clients.map(({ lock }) => lock);
-    run.say(_("Ada holds the lock with the key {ada}. Bob waits with the key {bob}.", { ada, bob }));
+    run.say(
+      _("Ada holds the lock with the key {ada}. Bob waits with the key {bob}.", { ada, bob }),
+    );
   }
 
   async beforeWrite(run, call) {
@@ -73,10 +75,12 @@ export class FormerHolder {
       const sender = this.clients.find((client) => client.value === value);
       if (isDeletion)
         return { problem: _("{key} was deleted. Was it attached to a lease?", this), call };
-      if (!sender)
-        return { problem: _("This write's value is neither Ada's nor Bob's."), call };
+      if (!sender) return { problem: _("This write's value is neither Ada's nor Bob's."), call };
       if (sender !== this.#holderBefore(revision, history))
-        return { problem: _("This write succeeded, but {name} did not hold the lock.", sender), call };
+        return {
+          problem: _("This write succeeded, but {name} did not hold the lock.", sender),
+          call,
+        };
     }
     for (const client of this.clients) {
       const writes = calls.filter((call) => call.mayStore(key, client.value));

@@ -17,13 +17,18 @@ export class StaleRead {
   }
 
   #failure({ calls }) {
-    const { key, old, fresh } = this.words;
+    const { key, fresh } = this.words;
     const writes = calls.filter((call) => call.mayStore(key, fresh));
-    const write = writes.find((call) => call.response && call.hasStored(key, fresh));
-    if (!write) {
-      const problem = _("No write of {fresh} to {key} was acknowledged.", this.words);
-      return { problem, call: writes.at(-1) };
-    }
+    const failures = writes
+      .filter((call) => call.response && call.hasStored(key, fresh))
+      .map((write) => this.#failureAfter(write, calls));
+    if (failures.includes(null)) return null;
+    const problem = _("No write of {fresh} to {key} was acknowledged.", this.words);
+    return failures[0] ?? { problem, call: writes.at(-1) };
+  }
+
+  #failureAfter(write, calls) {
+    const { key, old } = this.words;
     const later = calls.filter((call) => call !== write && call.startedAt >= write.endedAt);
     const reads = later.flatMap((call) =>
       call.reads

@@ -31,10 +31,13 @@ export class Stock {
 
   /** Cuts off the leader, so that the first attempt is in its log alone. */
   async beforeWrite(run, call) {
-    if (this.#firstAttempt || !call.mayStore(this.key)) return;
+    const { isKept, bob } = this.situation;
+    // In this case, an attempt that could not succeed must not use up the timeout.
+    const isRepeated = isKept && bob === "last" && !this.#firstAttempt?.hasStored(this.key);
+    if ((this.#firstAttempt && !isRepeated) || !call.mayStore(this.key)) return;
     this.#firstAttempt = call;
     const { cluster } = run;
-    if (this.situation.bob === "before") await this.#letBobTakeOne(run);
+    if (bob === "before") await this.#letBobTakeOne(run);
     const leader = [...cluster.members.keys()].find((name) => cluster.look(name).role === "leader");
     if (leader !== call.member) {
       const targetID = `${BigInt(`0x${cluster.look(call.member).id}`)}`;
@@ -42,7 +45,7 @@ export class Stock {
     }
     await cluster.sleep(POLL_MS); // every member gets the earlier entries
     const others = [...cluster.members.keys()].filter((name) => name !== call.member);
-    const cut = this.situation.isKept ? others : [call.member];
+    const cut = isKept ? others : [call.member];
     for (const name of cut) cluster.cut(name);
     run.say(_("The network fails just before your write."));
     run.act(() => this.#recover(run, call, cut));
@@ -87,7 +90,8 @@ export class Stock {
   #failure({ calls, history }) {
     const { key } = this;
     const writes = calls.filter((call) => call.mayStore(key));
-    if (!writes.length) return { problem: _("No command sent a write of {key} to a member.", this) };
+    if (!writes.length)
+      return { problem: _("No command sent a write of {key} to a member.", this) };
     const changes = history.filter((change) => change.key === key);
     let taken = 0;
     for (const [at, { value, revision, isDeletion }] of changes.entries()) {

@@ -27,8 +27,9 @@ export class Timeouts {
   goals(run) {
     const { lost, kept } = this;
     const undecided = _("At the end of the run, this write is neither committed nor overwritten.");
-    const ofLost = ({ entry }) => {
-      if (entry.isLost) return "";
+    const ofLost = ({ entry, startedAt }) => {
+      const isResent = run.calls.some((call) => call.startedAt > startedAt && call.hasStored(lost));
+      if (entry.isLost) return isResent ? _("This write vanished, but you sent it again.") : "";
       return entry.quorum ? _("This write timed out, but it was committed.") : undecided;
     };
     const ofKept = (call) => {

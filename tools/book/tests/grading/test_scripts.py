@@ -1,0 +1,168 @@
+"""Grades the exercises at the prompt: seeds, the page's zip, the handout, and a failing checker."""
+
+import csv
+import json
+import subprocess
+import zipfile
+from pathlib import Path
+
+import pytest
+
+from book.exercises import grading, judge, model, scripts, solutions, workspace
+from book.exercises.checker import CheckerFailed
+from book.exercises.model import Exercise
+from book.grading import batch, course, gradescope, handout, kit, origin, sandbox, variant
+from book.setup import install
+from book.wasm import prompt
+from book.work import browser_files
+
+SCRIPTS = [each for each in model.load_all() if each.task]
+READ, TIMEOUTS = "v3-api/an-overwritten-value", "v3-api/two-timeouts"
+COURSE = f'seed = 2027\npartial = true\n[[exercise]]\nid = "{READ}"\n'
+COURSE += f'[[exercise]]\nid = "{TIMEOUTS}"\n'
+
+pytestmark = pytest.mark.skipif(bool(prompt.absent()), reason="the server cannot be built")
+
+
+def solution(name: str, seed: int) -> str:
+    return solutions.solution(variant.for_seed(model.find(name, SCRIPTS), seed))["answer.txt"]
+
+
+def saved(name: str, seed: int, text: str = "") -> dict[str, str]:
+    """Returns an answer at its path in the page's zip."""
+    folder = f"seed-{seed}/{name}" if seed else name
+    return {f"practice/{folder}/answer.txt": text or solution(name, seed)}
+
+
+def graded(root: Path, zips: dict[str, dict[str, str]]) -> dict[str, dict[str, str]]:
+    """Grades a download from Moodle, and returns the rows of grades.csv by first name."""
+    for number, (name, files) in enumerate(zips.items(), 101):
+        folder = root / "in" / f"{name} Berg_{number}_assignsubmission_file_"
+        folder.mkdir(parents=True)
+        with zipfile.ZipFile(folder / "raft-work.zip", "w") as archive:
+            for path, text in files.items():
+                archive.writestr(path, text)
+    workspace.write(root, {"course.toml": COURSE})
+    batch.run(root / "in", [], root / "course.toml", root / "out", 1)
+    with (root / "out" / "grades.csv").open(encoding="utf-8-sig", newline="") as file:
+        return {row["submission"].split()[0]: row for row in csv.DictReader(file)}
+
+
+def test_each_exercise_has_four_wrong_answers_and_another_right_one() -> None:
+    assert len(SCRIPTS) == 6
+    for exercise in SCRIPTS:
+        assert len(list(exercise.path.glob("wrong*.txt"))) >= 4, exercise.id
+        assert list(exercise.path.glob("right*.txt")), exercise.id
+
+
+@pytest.mark.parametrize("exercise", SCRIPTS, ids=lambda each: each.id)
+def test_a_seed_accepts_only_its_own_solution(exercise: Exercise) -> None:
+    seeded = variant.for_seed(exercise, 2027)
+    passes = [
+        judge.judge(seeded, {"answer.txt": solution(exercise.id, seed)}).passed
+        for seed in (2027, 2026, 0)
+    ]
+    assert passes == [True, False, False]
+    assert seeded.text("brief.rst") != exercise.text("brief.rst")
+
+
+def test_a_class_gets_the_marks_for_the_answers_to_its_seed(tmp_path: Path) -> None:
+    half = solution(TIMEOUTS, 2027).partition("cut a")[0]
+    claim = {"exercises": {f"seed-2027/{READ}": {"state": "passed"}}}
+    rows = graded(
+        tmp_path,
+        {
+            "Ida": saved(READ, 2027) | saved(READ, 0) | saved(READ, 2026) | saved(TIMEOUTS, 2027),
+            "Pia": saved(READ, 0) | saved(TIMEOUTS, 2027, half.replace("\n", "\r\n")),
+            "Tom": saved(READ, 2027, "leader\n") | {"practice/progress.json": json.dumps(claim)},
+        },
+    )
+    assert {name: row["points"] for name, row in rows.items()} == {
+        "Ida": "30",
+        "Pia": "10",
+        "Tom": "",
+    }
+    assert "is solved according to progress.json" in rows["Tom"]["remark"]
+
+
+def test_a_checker_that_cannot_start_gives_no_mark(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    workspace.write(tmp_path, {str(gradescope.COURSE): COURSE})
+    workspace.write(tmp_path / gradescope.SUBMISSION, saved(READ, 2027) | saved(TIMEOUTS, 2027))
+    results = tmp_path / "results" / "results.json"
+    gradescope.grade_submission(tmp_path)
+    assert json.loads(results.read_text())["score"] == 30
+
+    # The solutions have been validated, so only the students' answers meet the damaged module.
+    batch.prepare(course.load(tmp_path / gradescope.COURSE, {}), sandbox.find())
+    (tmp_path / "damaged.wasm").write_bytes(scripts.module().read_bytes()[:1000])
+    monkeypatch.setattr(scripts, "module", lambda: tmp_path / "damaged.wasm")
+    with pytest.raises(CheckerFailed):
+        gradescope.grade_submission(tmp_path)
+    assert not results.exists()
+
+    row = graded(tmp_path, {"Ida": saved(READ, 2027)})["Ida"]
+    assert row["points"] == "" and row["remark"].startswith("not judged")
+
+    monkeypatch.setattr(model, "PRACTICE", tmp_path / "practice")
+    workspace.write(tmp_path, saved(READ, 0))
+    with pytest.raises(CheckerFailed):
+        grading.grade([model.find(READ, SCRIPTS)])
+
+
+def test_a_handout_links_the_seed_and_checks_without_the_book(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    monkeypatch.setenv("BOOK_URL", "https://example.org/raft")
+    workspace.write(tmp_path, {"course.toml": COURSE})
+    loaded, folder = course.load(tmp_path / "course.toml", {}), tmp_path / "students"
+    for item in loaded.items:
+        kit.write(item.exercise, folder / item.exercise.id)
+    handout.write_texts(loaded, folder)
+    link = "<https://example.org/raft/chapters/v3-api.html?seed=2027#exercise-two-timeouts>"
+    assert link in (folder / "README.md").read_text()
+    assert not list(handout.leaks(loaded, handout.texts_in(folder)))
+
+    def check() -> subprocess.CompletedProcess[str]:
+        return subprocess.run([folder / "check", READ], capture_output=True, text=True, check=False)
+
+    assert "No write of red-2027 to wall-2027/color" in check().stdout
+    workspace.write(folder / READ, {"answer.txt": solution(READ, 2027)})
+    assert check().returncode == 0
+
+
+def test_the_site_of_a_clone_from_github_is_on_github_pages(
+    monkeypatch: pytest.MonkeyPatch,
+) -> None:
+    monkeypatch.delenv("BOOK_URL", raising=False)
+    monkeypatch.setattr(origin, "remote", lambda: "git@github.com:Owner/book.git")
+    assert origin.site() == "https://owner.github.io/book/"
+
+
+def test_other_courses_and_practice_folders_need_nothing_new(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    groups: list[str] = []
+    monkeypatch.setattr(install, "ensure", groups.append)
+    monkeypatch.setattr(prompt, "absent", lambda: "binaryen is not installed")
+    monkeypatch.setattr(model, "PRACTICE", tmp_path / "practice")
+    old = model.find("majorities/bars-and-blanks")
+    workspace.write(old.workspace, solutions.solution(old))
+    workspace.write(tmp_path, {"course.toml": f'[[exercise]]\nid = "{old.id}"\n'})
+    loaded = course.load(tmp_path / "course.toml", {})
+    batch.prepare(loaded, sandbox.find())
+    handout.write_texts(loaded, tmp_path / "students")
+    grading.run([], "gradescope", tmp_path / "results.json", None)
+
+    results = json.loads((tmp_path / "results.json").read_text())
+    assert results["score"] == old.points
+    assert not {each.id for each in SCRIPTS} & {t["name"].split(":")[0] for t in results["tests"]}
+    assert "prompt" not in groups
+    assert not list((tmp_path / "students").rglob("*.wasm"))
+
+
+def test_an_import_keeps_the_answers_for_a_seed(tmp_path: Path) -> None:
+    workspace.write(tmp_path, saved(READ, 2027, "leader\n") | saved(READ, 0, "help\n"))
+    kept = browser_files.read(tmp_path / "practice")
+    assert kept == {f"seed-2027/{READ}/answer.txt": b"leader\n"}
