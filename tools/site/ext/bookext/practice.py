@@ -18,6 +18,7 @@ from weave.pages import words
 
 FOLDER = "exercises"
 ROWS = range(8, 23)  # lines that an editor shows
+SCRIPT_ROWS = 14  # the starter of a script is empty
 CLASSES = {"fill": "code", "hunt": "code", "kill": "code", "step": "code step"}  # by kind
 
 
@@ -46,7 +47,7 @@ def work(shown: list[nodes.Node]) -> list[nodes.Node]:
 
 def _place(data):
     lines = max(text.count("\n") + 2 for text in data["files"].values())
-    rows = min(max(lines, ROWS.start), ROWS.stop - 1)
+    rows = SCRIPT_ROWS if "task" in data else min(max(lines, ROWS.start), ROWS.stop - 1)
     text = json.dumps(data, ensure_ascii=False).replace(
         "<", "\\u003c"
     )  # no end of the script within it

@@ -58,6 +58,7 @@ function strip(states, marks = []) {
 function link({ url, text }, root, label, attributes = {}) {
   const href = new URL(url, root);
   const target = href.pathname === location.pathname ? null : "_blank";
+  if (!target) href.search = location.search; // or the page would load again, without its seed
   return make("a", { href, target, title: label === text ? null : text, ...attributes }, label);
 }
 

@@ -86,6 +86,7 @@ export class ExercisePrompt {
     this.choice.selectedIndex = this.cases.indexOf(run.situation);
     this.members = new Members(run.cluster, (line) => this.#type(line, true));
     this.cards.replaceChildren(this.members.element);
+    this.cards.classList.toggle("is-faultless", Boolean(run.task.refusal?.("crash", [])));
     this.console.output.replaceChildren();
     this.#draw();
   }
