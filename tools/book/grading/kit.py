@@ -44,7 +44,7 @@ def write_grader(staging: Path, has_scripts: bool = False) -> None:
     also need their checker and the server."""
     pending, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
     if has_scripts:
-        pending.append(checker.SCRIPT.with_name("script_worker.mjs"))
+        pending.append(prompt.FOLDER / "worker.mjs")
         _copy(scripts.module(), staging / MODULE)
         _copy(prompt.LICENSES, (staging / MODULE).with_name(prompt.LICENSES.name))
     while pending:

@@ -8,7 +8,7 @@ const MAX_SECONDS = 240; // of the wall clock; a script's own limits end it long
 
 /** Resolves to the verdict. Rejects if there is none, which must not count as a wrong answer. */
 export function replay({ exercise, files, module }) {
-  const worker = new Worker(new URL("script_worker.mjs", import.meta.url), {
+  const worker = new Worker(new URL("../../site/prompt/worker.mjs", import.meta.url), {
     workerData: { exercise, files, module },
     resourceLimits: { maxOldGenerationSizeMb: MAX_HEAP_MEGABYTES },
   });

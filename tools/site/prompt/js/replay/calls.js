@@ -4,7 +4,7 @@ import { fromBase64, NUL, toBytes } from "../etcdctl/bytes.js";
 
 /** Whether the `key` and `range_end` of a request include a key. */
 export function covers(range, key) {
-  const [first, end] = [range.key, range.range_end].map((each = "") => atob(each));
+  const [first, end] = [range.key, range.range_end].map((each) => toBytes(fromBase64(each)));
   const bytes = toBytes(key);
   return end ? bytes >= first && (end === NUL || bytes < end) : bytes === first;
 }

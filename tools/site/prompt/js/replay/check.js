@@ -50,7 +50,7 @@ function transcriptOf({ output }) {
   return output.map((line) => `${shown(line)}\n`).join("");
 }
 
-/** Resolves to a verdict with the deciding `run`, and the `story` of the request that is to blame. */
+/** Resolves to a verdict with the deciding `run`, and the `story` of the wrong request. */
 export async function checkScript(module, exercise, { [FILE]: script }) {
   const excess = excessOf(script);
   if (excess) return { ...verdict([part(_("your script"), false, [excess])]), said: "" };

@@ -1,9 +1,9 @@
-// The worker thread of script.mjs.
+// Checks a script in the terminal, as the worker thread of tools/judge/terminal/script.mjs.
 
 import { readFileSync } from "node:fs";
 import { parentPort, workerData } from "node:worker_threads";
-import { checkScript } from "../../site/prompt/js/replay/check.js";
-import { linesOf } from "../verdict.js";
+import { linesOf } from "../../judge/verdict.js";
+import { checkScript } from "./js/replay/check.js";
 
 const { exercise, files, module } = workerData;
 const compiled = await WebAssembly.compile(readFileSync(module));
