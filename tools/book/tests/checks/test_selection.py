@@ -38,7 +38,8 @@ def test_every_established_name_selects_checks_that_all_runs(name):
 
 
 def test_groups_cover_every_chapter_that_has_their_subject():
-    assert named("exercises") == {f"exercises-{e.chapter}" for e in model.load_all() if not e.step}
+    of_chapters = {f"exercises-{e.chapter}" for e in model.load_all() if not e.step}
+    assert named("exercises") == of_chapters | {"exercises-prompt"}
     for prefix, directive in (("outputs", ".. run::"), ("breaks", ".. break-it::")):
         slugs = [c.slug for c in STORY.chapters if directive in (STORY.root / c.page).read_text()]
         assert slugs and {f"{prefix}-{slug}" for slug in slugs} <= named("outputs")
@@ -59,7 +60,8 @@ def test_an_unknown_name_gets_a_suggestion():
 
 def test_quick_considers_every_stage_and_exercise_and_deep_quick_the_rest():
     quick, deep = (set(selection.for_quick(CHECKS, is_deep).reasons) for is_deep in (False, True))
-    assert named("exercises", "outputs-log", "stage-TOUR", "book", *LINTERS) <= quick
+    usual = named("exercises", "outputs-log", "stage-TOUR", "book", *LINTERS)
+    assert usual - quick == {"exercises-prompt"} <= deep  # it builds the server for WebAssembly
     assert named("cluster", "command-tests", "complete-site") <= deep and not quick & deep
 
 
