@@ -43,12 +43,9 @@ class Changes:
     base: dict[str, str] = field(default_factory=dict)  # the book's files before the update
 
 
-def handed_out(
-    stage: Stage, known: dict[str, str] | None = None, only_essentials: bool = False
-) -> dict[str, str]:
+def handed_out(stage: Stage, only_essentials: bool = False) -> dict[str, str]:
     """Returns the stage's files, with a stub for each function that the previous stage did not
-    have. Functions that are in the files `known` keep their bodies, so that the book's changes to
-    them can be merged."""
+    have."""
     last = story.load().previous(stage)
     before = workspace.tree(last.name) if last else {}
     chapter = story.load().chapter(stage.chapter).title
@@ -60,8 +57,6 @@ def handed_out(
             for name, one in new.items()
             if not only_essentials or essentials.includes(stage, one)
         }
-        if names and known:
-            names &= stubbing.new_names(path, text, known.get(path, ""))
         if names:
             stage_files[path] = stubbing.with_stubs(
                 text, names, chapter, partial(notes.stub_notes, stage, path)
@@ -99,8 +94,9 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
     an interrupted update can be run again."""
     moves, current = folder.moves, workspace.tree(stage.name)
     book = {moves.path(path): moves.text(path, text) for path, text in folder.book().items()}
-    known = book if stage.name == folder.stage.name else None
-    fresh = handed_out(stage, known, folder.essentials)
+    # An update within a stage assigns no further function, because a stub would lower the mark.
+    is_same_stage = stage.name == folder.stage.name
+    fresh = dict(current) if is_same_stage else handed_out(stage, folder.essentials)
     readers = _relocated(folder, {*book, *fresh})
     plan = moved_functions.plan(folder, stage, book, readers, fresh)
     changes, remaining = Changes(base=book), readers | plan.yours

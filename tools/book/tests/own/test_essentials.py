@@ -163,7 +163,7 @@ def test_the_option_lasts_through_next_and_update_and_is_listed_in_the_grades(tm
         commands.advance(folder.read(directory), force=True)
     commands.update(folder.read(directory))
     own = folder.read(directory)
-    assert len(own.stubs()) == steps.count(steps.handed_out(own.stage, None, True).values()) < 15
+    assert len(own.stubs()) == steps.count(steps.handed_out(own.stage, True).values()) < 15
     fill(own)
     assert all(own.text(path) == text for path, text in workspace.tree("READY").items())
     zipped = shutil.make_archive(str(directory), "zip", directory)

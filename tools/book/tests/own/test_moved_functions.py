@@ -57,6 +57,14 @@ def body(own, path, name):
     return bodies.by_name([own.text(path)])[0][f"server::{name}"].body.strip()
 
 
+def test_an_update_assigns_no_function_that_the_book_has_added(own, monkeypatch):
+    book = OLD_BOOK | {MONITOR: source(Monitor__reset="return 0;")}
+    monkeypatch.setattr(workspace, "tree", lambda name: dict(book) if name == STAGE.name else {})
+    monkeypatch.setattr(moved, "load", moved.Moved)
+    assert steps.update_to(own, STAGE).stubs == 0
+    assert body(own, MONITOR, "Monitor::reset") == "return 0;"
+
+
 def test_a_body_moves_to_the_new_class_and_the_old_method_delegates(own):
     readers_body = "return limit() + version_;"
     own.write(LOOP, source(Server__run="return 7;", Server__check=readers_body))
