@@ -19,6 +19,7 @@ PRACTICE_VARIABLE = "RAFT_PRACTICE"  # keeps the check `commands` away from the 
 PRACTICE = Path(os.environ.get(PRACTICE_VARIABLE) or ROOT / "practice")
 EXTENSIONS = ROOT / "tools" / "site" / "ext"
 PAGE_COMPILER = BUILD / "play" / "compiler"  # what compiles on the pages
+PAGE_SERVER = BUILD / "play" / "raftetcd.wasm"  # behind the etcdctl prompt
 PAGE_ZIP = BUILD / "play" / "zip.js"  # what saves a reader's work there
 # What all clones of a user share.
 CACHE = Path(os.environ.get("XDG_CACHE_HOME") or Path.home() / ".cache") / "raft-step-by-step"

@@ -3,43 +3,61 @@ describes their checker, which needs the server as a WebAssembly module."""
 
 from __future__ import annotations
 
+import sys
 from functools import cache
 from pathlib import Path
 
-from book.common import sources, terminal
-from book.common.refusal import Refusal
+from book.common import process, sources, terminal
+from book.common.paths import PAGE_SERVER, ROOT
+from book.cpp import cmake
 from book.exercises import page
 from book.exercises.checker import CheckerFailed, send_request
 from book.exercises.model import Exercise
 from book.setup import install
-from book.wasm import prompt
 
-SOURCES = ("code", "tools/site/prompt", "tools/book/wasm/prompt.py")
+SOURCES = ("code", "tools/site/prompt", "tools/book/wasm")
+WORKER = ROOT / "tools" / "site" / "prompt" / "worker.mjs"
+
+
+def _run_builder(*arguments: str) -> str:
+    """The builder is a program of its own, because its package depends on the exercises."""
+    done = process.run(
+        [sys.executable, "-m", "book.wasm.prompt", *arguments],
+        env={"PYTHONPATH": str(ROOT / "tools")},
+        timeout=cmake.PATIENCE,
+    )
+    if not done.ok:
+        why = "the build took too long" if done.timed_out else done.tail(20)
+        raise CheckerFailed(f"the exercises at the prompt cannot be checked: {why}")
+    return done.output.strip()
+
+
+@cache
+def install_tools() -> None:
+    """Installs what builds the module. No other exercise needs these tools."""
+    if not _run_builder("--absent"):
+        return
+    install.ensure("prompt")
+    if why := _run_builder("--absent"):
+        raise CheckerFailed(
+            f"the exercises at the prompt cannot be checked, because {why}",
+            "install what is missing, and run the command again",
+        )
 
 
 @cache
 def module() -> Path:
-    """Builds the module. Its tools are installed here, so that no other exercise needs them."""
-    if prompt.absent():
-        install.ensure("prompt")
-    if why := prompt.absent():
-        raise CheckerFailed(
-            f"the exercises at the prompt cannot be checked, because {why}",
-            "install it, and run the command again",
-        )
-    try:
-        prompt.place()
-    except Refusal as refusal:
-        raise CheckerFailed(refusal.message, refusal.remedy) from None
-    return prompt.MODULE
+    """Builds the module, unless it is up to date."""
+    install_tools()
+    _run_builder()
+    return PAGE_SERVER
 
 
 def prepare(exercises: list[Exercise]) -> None:
     """Builds the module as a step of its own, if one of the exercises needs it."""
     if not any(exercise.task for exercise in exercises):
         return
-    if prompt.absent():
-        install.ensure("prompt")  # its messages cannot be part of a step
+    install_tools()  # its messages cannot be part of a step
     with terminal.Step("Building the server for the prompt"):
         module()
 

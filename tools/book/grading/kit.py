@@ -28,7 +28,6 @@ from book.grading.at_home import BUILD, MACHINES, MANIFEST, MODULE, MUTANTS_DIR
 from book.grading.handed_in import GIVEN
 from book.grading.prepared import Paper, Prepared
 from book.scenes import scenario_files
-from book.wasm import prompt
 from weave.digests import digest
 
 GRADER_DIR = ".judge"
@@ -44,9 +43,9 @@ def write_grader(staging: Path, has_scripts: bool = False) -> None:
     also need their checker and the server."""
     pending, seen = [*(ROOT / name for name in ENTRY_POINTS), checker.SCRIPT], set()
     if has_scripts:
-        pending.append(prompt.FOLDER / "worker.mjs")
-        _copy(scripts.module(), staging / MODULE)
-        _copy(prompt.LICENSES, (staging / MODULE).with_name(prompt.LICENSES.name))
+        pending.append(scripts.WORKER)
+        for suffix in (".wasm", ".licenses.txt"):
+            _copy(scripts.module().with_suffix(suffix), (staging / MODULE).with_suffix(suffix))
     while pending:
         if (script := pending.pop()) not in seen and script.is_file():
             seen.add(script)

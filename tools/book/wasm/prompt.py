@@ -7,13 +7,14 @@ from __future__ import annotations
 
 import re
 import shutil
+import sys
 import tempfile
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import BUILD, ROOT
+from book.common.paths import PAGE_SERVER, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake, probes
 from book.wasm import archive, compiler, evening, objects, packs
@@ -22,7 +23,7 @@ from weave.locks import exclusive
 from weave.trees.history import History
 
 FOLDER = ROOT / "tools" / "site" / "prompt"
-MODULE = BUILD / "play" / "raftetcd.wasm"
+MODULE = PAGE_SERVER
 DOWNLOAD = MODULE.with_suffix(".wasm.gz")  # because a static host may not compress it
 LICENSES = MODULE.with_suffix(".licenses.txt")
 RULE = "-" * 72 + "\n"  # between the sections of a file of licences
@@ -166,3 +167,13 @@ def _build(where: Path, units: Sequence[Order], module: Order, tell: cmake.Tell)
     run(objects.linker(), *(unit.out for unit in units), *LINK, "-o", "linked.wasm")
     run("wasm-opt", "linked.wasm", *ASYNCIFY, "-o", MODULE.name)
     archive.place(module.out, (where / MODULE.name).read_bytes())
+
+
+if __name__ == "__main__":  # for book/exercises/scripts.py
+    try:
+        if sys.argv[1:] == ["--absent"]:
+            print(absent())
+        else:
+            place()
+    except Refusal as refusal:
+        sys.exit(str(refusal))

@@ -2,6 +2,7 @@
 
 import csv
 import json
+import os
 import subprocess
 import zipfile
 from pathlib import Path
@@ -145,7 +146,7 @@ def test_other_courses_and_practice_folders_need_nothing_new(
 ) -> None:
     groups: list[str] = []
     monkeypatch.setattr(install, "ensure", groups.append)
-    monkeypatch.setattr(prompt, "absent", lambda: "binaryen is not installed")
+    monkeypatch.setattr(scripts, "install_tools", lambda: groups.append("prompt"))
     monkeypatch.setattr(model, "PRACTICE", tmp_path / "practice")
     old = model.find("majorities/bars-and-blanks")
     workspace.write(old.workspace, solutions.solution(old))
@@ -160,6 +161,18 @@ def test_other_courses_and_practice_folders_need_nothing_new(
     assert not {each.id for each in SCRIPTS} & {t["name"].split(":")[0] for t in results["tests"]}
     assert "prompt" not in groups
     assert not list((tmp_path / "students").rglob("*.wasm"))
+
+
+def test_the_tools_are_found_after_their_installation(monkeypatch: pytest.MonkeyPatch) -> None:
+    path = os.environ["PATH"]
+    monkeypatch.setenv("PATH", "")
+    scripts.install_tools.cache_clear()
+    monkeypatch.setattr(install, "ensure", lambda _: None)
+    with pytest.raises(CheckerFailed, match="clang-19, lld-19, binaryen are not installed"):
+        scripts.install_tools()
+    monkeypatch.setattr(install, "ensure", lambda _: monkeypatch.setenv("PATH", path))
+    scripts.install_tools()
+    assert os.environ["PATH"] == path
 
 
 def test_an_import_keeps_the_answers_for_a_seed(tmp_path: Path) -> None:
