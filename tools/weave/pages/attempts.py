@@ -24,6 +24,7 @@ from weave.trees.history import History
 
 NAME = re.compile(r"[a-z0-9]+(-[a-z0-9]+)*")
 ASSERTION = re.compile(r"^ +RAFT_CHECK\(.*?\);$", re.MULTILINE | re.DOTALL)
+RETURNS_A_VALUE = re.compile(r"\breturn (?!\{\};)")
 
 
 @dataclass(frozen=True)
@@ -43,6 +44,7 @@ class Attempt:
     version: bool = False
     together: list[str] = field(default_factory=list)  # versions of other functions
     repaired_by: list[str] = field(default_factory=list)  # pieces of code
+    void: bool = False  # the body returns only `{}`, and the page omits that result
 
     @property
     def active(self) -> str:
@@ -69,6 +71,16 @@ class Attempt:
     def lines(self) -> list[str]:
         """The whole definition. It lacks the book's comment, which describes the book's body."""
         return self._defined_as(self.body).split("\n")
+
+    def as_printed(self, definition: str) -> str:
+        """Returns this definition or a repair of it, without a result that a later step needs."""
+        if not self.void or RETURNS_A_VALUE.search(definition):
+            return definition
+        head, brace, body = definition.partition("{\n")
+        result = re.split(rf" [\w:]*\b{self.symbol.name}\(", head)[0].strip()
+        head = head.replace(result, "void", 1).replace("\n" + " " * len(result), "\n    ")
+        body = re.sub(r" *return \{\};\n(?= *\}\s*\Z)", "", body)
+        return head + brace + body.replace("return {};", "return;")
 
     def _defined_as(self, body: str | None) -> str:
         text = re.sub(r"\A(?: *//.*\n)*", "", "\n".join(self.real))
@@ -119,6 +131,8 @@ def of_chapter(history: History, slug: str) -> list[Attempt]:
                 raise ValueError(f"[{name}] is a version, so it has nothing to repair")
             if ("requires" in keys) != ("repair" in keys):
                 raise ValueError(f"[{name}] needs both requires and repair, or neither")
+            if keys.get("void") and RETURNS_A_VALUE.search(keys.get("body", "")):
+                raise ValueError(f"[{name}] is void, so it can return only {{}}")
             symbol = history.index(stage).find(keys.pop("symbol"))
             lines = history.text(stage, symbol.file).splitlines()
             real = lines[symbol.first_line - 1 : symbol.last_line]

@@ -54,7 +54,8 @@ class AttemptDirective(StoryDirective):
             return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
         classes = "excerpt x-attempt" + " x-version" * attempt.version
-        code = marked(*("\n".join(one.lines) for one in (attempt.previous or attempt, attempt)))
+        compared = attempt.previous or attempt, attempt
+        code = marked(*(one.as_printed("\n".join(one.lines)) for one in compared))
         facts = f'class="{classes}" id="attempt-{attempt.name}"'
         return [base.raw(figure(facts, scope, badge, caption, code))]
 

@@ -2,6 +2,7 @@
 
 import json
 import re
+from dataclasses import replace
 
 import pytest
 from test_lint_spoilers import EXERCISE
@@ -119,6 +120,28 @@ def test_a_version_has_its_own_label_and_output_and_no_number(tree):
     assert html.count("--tree") == 1
 
 
+def test_a_void_attempt_is_printed_without_its_result(tree):
+    tree.write(attempts.file_of("first"), ATTEMPTS)
+    plain = attempts.named(tree.history(), "first", "forget")
+    attempt = replace(
+        plain,
+        real=["std::optional<int> Counter::add(int value,", " " * 32 + "int times) {", "}"],
+        body="if (times == 0) return {};\nn_ += value;\nreturn {};",
+        void=True,
+    )
+    compiled = "\n".join(attempt.lines)
+    assert attempt.as_printed(compiled).splitlines() == [
+        "void Counter::add(int value,",
+        "                  int times) {",
+        "  if (times == 0) return;",
+        "  n_ += value;",
+        "}",
+    ]
+    assert plain.as_printed(compiled) == compiled
+    repaired = compiled.replace("return {};", "return n_;", 1)
+    assert attempt.as_printed(repaired) == repaired
+
+
 def test_the_note_about_a_tree_is_not_below_a_run_that_shows_harm(tree):
     tree.write("examples/first.cpp", "TEST(Example, One) {  // shows harm\n}\n")
     assert "--tree" not in page(tree)
@@ -133,6 +156,7 @@ def test_a_handout_withholds_the_versions_of_a_withheld_function(tree):
     "old, new, problem",
     [
         ('passes = ["one"]', "", "a symbol and passes"),
+        ('body = "++n_;"', 'body = "return n_;"\nvoid = true', "can return only"),
         ("version = true", 'version = true\nrequires = ["one"]', "nothing to repair"),
         ("version = true", 'version = true\ntogether = ["both"]', "versions of other functions"),
         ("version = true", 'version = true\ntogether = ["none"]', "versions of other functions"),
