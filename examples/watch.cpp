@@ -238,6 +238,7 @@ struct Watched {
   /// Lets the client read, and compares its cache with the store.
   void report(Client& client) {
     read(client);
+    if (client.received.empty()) client.received = " nothing";
     if (client.isCancelled) return say(client.name, " receives", client.received);
     std::map<std::string, std::string> truth;
     const auto stored = kv.range({request.key, request.rangeEnd});
@@ -281,6 +282,33 @@ TEST(Example, TwoKeys) {
   }
 }
 
+TEST(Example, Fragments) {
+  mvcc::Store kv;
+  watch::WatchableStore watchable;
+  kv.put("color", "blue");
+  watchable.notify(kv);
+  watchable.open(kAda, {.fragment = 150});
+  watchable.ask(kv, kAda,
+                {pb::WatchCreateRequest{.key = "a", .rangeEnd = "z", .fragment = true}});
+  watchable.take(kv, kAda);
+  kv.together([&] {
+    kv.put("color", "red");
+    kv.put("size", "big");
+  });
+  watchable.notify(kv);
+  std::vector<bool> flags;
+  for (const pb::WatchResponse& response : watchable.take(kv, kAda)) {
+    std::string events;
+    for (const pb::Event& event : response.events)
+      events += text(" ", event.kv.key, "=", event.kv.value.view());
+    say("Ada receives revision ", response.header.revision, ":", events,
+        "; fragment: ", response.fragment ? "true" : "false");
+    flags.push_back(response.fragment);
+  }
+  EXPECT_EQ(flags, (std::vector{true, false}))
+      << "Two events need two messages, and only the first must be flagged.";
+}
+
 TEST(Example, Deletion) {
   Watched run;
   run.put("color", "blue");
@@ -295,6 +323,21 @@ TEST(Example, Deletion) {
       << "Cy's next revision is gone, so her watch must end with an error.";
   EXPECT_EQ(run.bob.received, " 2 3 4")
       << "Bob reads in time, and must receive every event.";
+}
+
+TEST(Example, ListAndWatch) {
+  Watched run;
+  run.putFourColors();
+  run.watchable.close(kCy);
+  run.cy.cache["color"] = run.kv.range({"color"})->front().value.view();
+  run.cy.resumeAt = run.kv.currentRev() + 1;
+  say("Cy lists color=", run.cy.cache["color"], " at revision ", run.kv.currentRev());
+  run.put("color", "grey");
+  say("Cy watches from ", run.cy.resumeAt, ", with the store at ", run.kv.currentRev());
+  run.connect(run.cy);
+  run.report(run.cy);
+  EXPECT_EQ(run.cy.received, " 6")
+      << "Cy must receive the write between her list and her watch.";
 }
 
 TEST(Example, LongAbsence) {
