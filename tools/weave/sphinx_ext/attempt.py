@@ -6,6 +6,7 @@ import textwrap
 from collections.abc import Iterator
 from difflib import SequenceMatcher
 from html import escape
+from itertools import groupby
 from typing import ClassVar
 
 from docutils import nodes
@@ -17,6 +18,8 @@ from weave.errors import WeaveError
 from weave.pages import attempts, render, stories, words
 from weave.pages.words import _
 from weave.sphinx_ext import base
+
+MIN_GAP = 3  # the fewest unchanged lines that `:since:` replaces with a gap
 
 
 class StoryDirective(base.WeaveDirective):
@@ -34,7 +37,10 @@ class StoryDirective(base.WeaveDirective):
 
 
 class AttemptDirective(StoryDirective):
-    option_spec: ClassVar = {"caption": directives.unchanged_required}
+    option_spec: ClassVar = {
+        "caption": directives.unchanged_required,
+        "since": directives.unchanged_required,
+    }
 
     def make(self) -> list[nodes.Node]:
         attempt = self.attempt(self.arguments[0])
@@ -54,8 +60,10 @@ class AttemptDirective(StoryDirective):
             return [placeholder]
         caption = escape(words.text(self.options.get("caption", ""), "caption of an attempt"))
         classes = "excerpt x-attempt" + " x-version" * attempt.version
-        compared = attempt.previous or attempt, attempt
-        code = marked(*(one.as_printed("\n".join(one.lines)) for one in compared))
+        since = self.options.get("since")
+        earlier = self.attempt(since) if since else attempt.previous or attempt
+        old, new = (one.as_printed("\n".join(one.lines)) for one in (earlier, attempt))
+        code = marked(old, new, abridged=bool(since))
         facts = f'class="{classes}" id="attempt-{attempt.name}"'
         return [base.raw(figure(facts, scope, badge, caption, code))]
 
@@ -70,15 +78,24 @@ def figure(attributes: str, scope: str, badge: str, caption: str, code: str) -> 
     )
 
 
-def marked(old: str, new: str) -> str:
-    """Returns the lines of `new` as HTML, and highlights those that `old` lacks."""
+def marked(old: str, new: str, abridged: bool = False) -> str:
+    """Returns the lines of `new` as HTML, and highlights those that `old` lacks. If `abridged`,
+    a gap replaces each long run of unchanged lines between the first line and the last."""
     old, new = textwrap.dedent(old), textwrap.dedent(new)
     same = SequenceMatcher(None, old.split("\n"), new.split("\n")).get_matching_blocks()
     kept = {block.b + offset for block in same for offset in range(1, block.size + 1)}
-    return "".join(
-        f'<span class="x-line x-ctx{render.MARKED * (n not in kept)}" data-n="{n}">{line}\n</span>'
-        for n, line in enumerate(render.highlighted(new + "\n")[:-1], 1)
-    )
+    lines = render.highlighted(new + "\n")[:-1]
+    omissible = kept - {1, len(lines)} if abridged else set()
+    html = []
+    for is_omissible, group in groupby(enumerate(lines, 1), lambda row: row[0] in omissible):
+        rows = [
+            f'<span class="x-line x-ctx{render.MARKED * (n not in kept)}" data-n="{n}">'
+            f"{line}\n</span>"
+            for n, line in group
+        ]
+        is_gap = is_omissible and len(rows) >= MIN_GAP
+        html += ['<span class="x-line x-gap">⋯\n</span>'] if is_gap else rows
+    return "".join(html)
 
 
 class ExampleDirective(StoryDirective):

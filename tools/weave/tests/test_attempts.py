@@ -142,6 +142,16 @@ def test_a_void_attempt_is_printed_without_its_result(tree):
     assert attempt.as_printed(repaired) == repaired
 
 
+def test_since_shows_the_changes_from_the_named_body_and_a_gap_for_a_long_unchanged_run(tree):
+    shared = "a();\\nb();\\nc();"
+    tables = GROWING.replace('"++n_;"', f'"{shared}\\n++n_;\\nd();"')
+    tables = tables.replace('"last_ = value;\\n++n_;"', f'"{shared}\\nn_ += 2;\\nd();"')
+    html = page(tree, "", tables, "\n.. attempt:: both\n   :since: count\n")
+    listing = html[html.index('id="attempt-both"') :].partition("</figure>")[0]
+    assert lines_of(listing, "x-line")[1:] == ["⋯", "n_ += 2;", "d();", "}"]
+    assert lines_of(listing, "x-marked") == ["n_ += 2;"]
+
+
 def test_the_note_about_a_tree_is_not_below_a_run_that_shows_harm(tree):
     tree.write("examples/first.cpp", "TEST(Example, One) {  // shows harm\n}\n")
     assert "--tree" not in page(tree)
