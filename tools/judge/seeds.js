@@ -7,7 +7,7 @@ const NUMBER_SHIFTS = 40;
 export function varied(text, { varies, seed }) {
   if (!seed) return text;
   return text.replace(new RegExp(`\\b(?:${varies.join("|")})\\b`, "g"), (word) =>
-    /^\d+$/.test(word) ? Number(word) + (seed % NUMBER_SHIFTS) : `${word}-${seed}`,
+    /^\d+$/.test(word) ? Number(word) + (seed % NUMBER_SHIFTS) : `${word}_${seed}`,
   );
 }
 

@@ -34,7 +34,8 @@ def write(out: Path | None) -> None:
     target = target / NAME if target.is_dir() else target
     entries = progress.load()["exercises"]
     restorable = [each.id for each in exercises if browser_files.can_restore(of_browser, each)]
-    marks = {name: entries[name] for name in [*texts, *restorable] if name in entries}
+    seeded = [each.id for each in browser_files.variants(of_browser, exercises)]
+    marks = {name: entries[name] for name in [*texts, *restorable, *seeded] if name in entries}
     temporary = target.with_name(target.name + ".draft")
     with zipfile.ZipFile(temporary, "w", zipfile.ZIP_DEFLATED) as archive:
         for name, files in texts.items():
@@ -92,6 +93,8 @@ def read(file: Path) -> None:
                     imported += _import_exercise(each, practice, marks.get(each.id, {}))
                 elif browser_files.can_restore(of_browser, each):
                     progress.join(each, marks.get(each.id, {}))
+            for each in browser_files.variants(of_browser, exercises):
+                progress.join(each, marks.get(each.id, {}))
     if contents := _contents(imported, browser_files.store(of_browser, PRACTICE)):
         terminal.line(f"Imported {contents} from {shown(file)}.")
     else:

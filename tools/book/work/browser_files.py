@@ -7,6 +7,7 @@ Only tools/site/play/js/exercises/work.js interprets their contents.
 
 from __future__ import annotations
 
+from dataclasses import replace
 from pathlib import Path
 
 from book.common import terminal
@@ -40,6 +41,14 @@ def read(practice: Path) -> dict[str, bytes]:
             )
         found[path] = file.read_bytes()
     return found
+
+
+def variants(files: dict[str, bytes], exercises: list[Exercise]) -> list[Exercise]:
+    """Returns the variants that `files` answer, each with the ID under which its mark is stored."""
+    known = {each.id: each for each in exercises}
+    names = [path.removesuffix("/answer.txt") for path in files if not path.startswith(FOLDER)]
+    pairs = ((name, name.partition("/")[2]) for name in names)
+    return [replace(known[public], id=name) for name, public in pairs if public in known]
 
 
 def can_restore(files: dict[str, bytes], exercise: Exercise) -> bool:

@@ -63,7 +63,7 @@ async function solvesByKeyboard({ page }, { root, axe, sideways }) {
 
 async function savesSeedsApart({ page }, { root }) {
   const seeded = await opened(page, root, READ, "?seed=2027");
-  await seeded.sees(".brief", "wall-2027/color");
+  await seeded.sees(".brief", "wall_2027/color");
   match(await seeded.answer.inputValue(), /^# Variant 2027\n/);
   await seeded.answer.fill("leader\n");
   ok(!(await (await opened(page, root, READ)).answer.inputValue()).includes("leader"));

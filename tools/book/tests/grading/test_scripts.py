@@ -9,13 +9,13 @@ from pathlib import Path
 
 import pytest
 
+from book.common.paths import PRACTICE_VARIABLE, ROOT
 from book.exercises import grading, judge, model, scripts, solutions, workspace
 from book.exercises.checker import CheckerFailed
 from book.exercises.model import Exercise
 from book.grading import batch, course, gradescope, handout, kit, origin, sandbox, variant
 from book.setup import install
 from book.wasm import prompt
-from book.work import browser_files
 
 SCRIPTS = [each for each in model.load_all() if each.task]
 READ, TIMEOUTS = "v3-api/an-overwritten-value", "v3-api/two-timeouts"
@@ -128,7 +128,7 @@ def test_a_handout_links_the_seed_and_checks_without_the_book(
     def check() -> subprocess.CompletedProcess[str]:
         return subprocess.run([folder / "check", READ], capture_output=True, text=True, check=False)
 
-    assert "No write of red-2027 to wall-2027/color" in check().stdout
+    assert "No write of red_2027 to wall_2027/color" in check().stdout
     workspace.write(folder / READ, {"answer.txt": solution(READ, 2027)})
     assert check().returncode == 0
 
@@ -175,7 +175,19 @@ def test_the_tools_are_found_after_their_installation(monkeypatch: pytest.Monkey
     assert os.environ["PATH"] == path
 
 
-def test_an_import_keeps_the_answers_for_a_seed(tmp_path: Path) -> None:
-    workspace.write(tmp_path, saved(READ, 2027, "leader\n") | saved(READ, 0, "help\n"))
-    kept = browser_files.read(tmp_path / "practice")
-    assert kept == {f"seed-2027/{READ}/answer.txt": b"leader\n"}
+def test_an_import_and_an_export_keep_a_seeds_answer_and_its_mark(tmp_path: Path) -> None:
+    claim = {"exercises": {f"seed-2027/{READ}": {"state": "passed"}}}
+    answer = saved(READ, 2027, "leader\n")
+    with zipfile.ZipFile(tmp_path / "in.zip", "w") as archive:
+        for path, text in (answer | {"practice/progress.json": json.dumps(claim)}).items():
+            archive.writestr(path, text)
+    env = os.environ | {PRACTICE_VARIABLE: str(tmp_path / "practice")}
+    for verb, file in (("import", "in.zip"), ("export", "out.zip")):
+        subprocess.run([ROOT / "book", verb, tmp_path / file], env=env, check=True)
+    with zipfile.ZipFile(tmp_path / "out.zip") as archive:
+        files = {name: archive.read(name).decode() for name in archive.namelist()}
+    marks = json.loads(files.pop("practice/progress.json"))["exercises"]
+    assert files == answer
+    assert {name: entry["state"] for name, entry in marks.items()} == {
+        f"seed-2027/{READ}": "passed"
+    }
