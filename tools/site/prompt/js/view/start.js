@@ -5,12 +5,12 @@ import { _ } from "../../../../drawing/language.js";
 import { BuildStatus } from "../../../play/js/build_status.js";
 import { button, make } from "../../../play/js/dom.js";
 import { need, stateOf } from "../../../play/js/products.js";
-import { compiledServer } from "./server.js";
 
 async function load(onProgress, status) {
   await need("prompt", onProgress);
   status.progress(_("Starting the servers …"), {});
-  return Promise.all([import("./prompt.js"), compiledServer()]);
+  const server = import("./server.js").then(({ compiledServer }) => compiledServer());
+  return Promise.all([import("./prompt.js"), server]);
 }
 
 async function open(box, session, blocks) {
