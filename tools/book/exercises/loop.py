@@ -223,7 +223,7 @@ def _tell(exercise: Exercise, verdict: judge.Verdict, untouched: bool) -> None:
     terminal.line()
     is_expected = untouched and not verdict.passed and not exercise.step
     _lines(_brief(verdict.lines) if is_expected else _folded(verdict))
-    heard(verdict)
+    heard(verdict, is_whole=bool(exercise.task))  # the message can blame any line of a script
     _unheard(exercise)
     if verdict.crashed and not exercise.step:
         terminal.line(f"To inspect the crash in a debugger: ./book check {exercise.id} --gdb")
@@ -304,11 +304,11 @@ def _folded(verdict: judge.Verdict) -> list[str]:
     return [*verdict.lines[:begin], more, *verdict.lines[end:]]
 
 
-def heard(verdict: judge.Verdict) -> None:
+def heard(verdict: judge.Verdict, is_whole: bool = False) -> None:
     """What the reader's program printed, or the beginning of it."""
     if verdict.printed:
         terminal.line("Your program printed:", "dim")
-        for text in _bounded(verdict.printed):
+        for text in verdict.printed if is_whole else _bounded(verdict.printed):
             terminal.line(f"    {text}")
 
 

@@ -24,7 +24,7 @@ export class Call {
 
   /** `details` are {member, path, request, story, line, startedAt}. */
   constructor(details) {
-    Object.assign(this, details);
+    Object.assign(this, details, { requests: [details.request] }); // a stream adds more
   }
 
   /** The puts of the request, from both branches of a transaction, as {key, value}. */
@@ -32,6 +32,13 @@ export class Call {
     const { success = [], failure = [] } = this.request;
     const requests = [...success, ...failure].flatMap((each) => each.request_put ?? []);
     return (this.path === "/kv/put" ? [this.request] : requests).map(pairOf);
+  }
+
+  /** The puts that run if the request's comparisons hold, or if they do not. */
+  putsIf(hasSucceeded) {
+    const { success, failure } = this.request;
+    const request = { success: hasSucceeded ? success : failure };
+    return (this.path === "/kv/txn" ? new Call({ request }) : this).puts;
   }
 
   /** The reads that have a response, alone or in a transaction, as {request, response}. */
@@ -60,15 +67,12 @@ export class Call {
   /** Whether the request has stored this value, or any value, under the key. */
   hasStored(key, value = undefined) {
     if (!this.revision) return false;
-    const { success, failure } = this.request;
-    const request = { success: this.entry.applied.hasSucceeded ? success : failure };
-    const executed = this.path === "/kv/txn" ? new Call({ request }) : this;
-    return executed.mayStore(key, value);
+    return this.mayStore(key, value, this.putsIf(this.entry.applied.hasSucceeded));
   }
 
   /** Whether any branch of the request puts this value, or any value, under the key. */
-  mayStore(key, value = undefined) {
-    return this.puts.some((put) => put.key === key && put.value === (value ?? put.value));
+  mayStore(key, value = undefined, puts = this.puts) {
+    return puts.some((put) => put.key === key && put.value === (value ?? put.value));
   }
 
   get hasTimedOut() {
@@ -102,7 +106,10 @@ export class ObservedCluster extends Cluster {
     if (delay) delay.then(send);
     else send();
     return {
-      send: (next) => opened.send(next),
+      send: (next) => {
+        call.requests.push(next);
+        opened.send(next);
+      },
       cancel: () => {
         call.endedAt ??= this.now;
         opened?.cancel();

@@ -39,12 +39,19 @@ export class Copy {
   onResponse(run, call, response) {
     const reads = call.reads.filter(isComplete);
     for (const read of reads) this.#replace(read, response.header);
-    for (const event of response.events ?? []) this.#apply(event);
+    if (this.#watchesAll(call)) for (const event of response.events ?? []) this.#apply(event);
     if (call.reads.length || response.created) run.act(() => this.#letBobWrite(run));
   }
 
   finish(run) {
     return this.#letBobWrite(run);
+  }
+
+  /** Whether a call watches the first and the last possible key under the prefix. */
+  #watchesAll({ requests }) {
+    const ends = [this.prefix, `${this.prefix}\u{10ffff}`];
+    const ranges = requests.flatMap((each) => each?.create_request ?? []);
+    return ranges.some((range) => ends.every((key) => covers(range, key)));
   }
 
   #replace({ request, response: { kvs = [] } }, header) {
@@ -64,8 +71,8 @@ export class Copy {
   async #letBobWrite(run) {
     this.#turns += 1;
     const keys = ["a", "b"].map((letter) => `${this.prefix}web${this.#turns}${letter}`);
-    for (const key of keys) await run.put(key, this.value);
     run.say(_("Bob writes {keys}.", { keys: listed(keys) }));
+    for (const key of keys) await run.put(key, this.value);
   }
 
   goals(run) {
@@ -86,6 +93,12 @@ export class Copy {
     if (!call) return { problem: _("No watch was started, so the copy misses later changes.") };
     if (!running.length)
       return { problem: _("This watch has ended, so the copy misses later changes."), call };
+    const { line } = running.findLast((each) => this.#watchesAll(each)) ?? {};
+    if (!line)
+      return {
+        problem: _("This watch does not cover every key under {prefix}.", this),
+        line: call.line,
+      };
 
     const latest = [...new Map(changes.map((change) => [change.key, change])).values()];
     const missed = latest.find(
@@ -95,6 +108,6 @@ export class Copy {
     const problem = missed.isDeletion
       ? _("The copy still has {key}, which was deleted at revision {revision}.", missed)
       : _("The copy lacks {key}, which was written at revision {revision}.", missed);
-    return { problem, call };
+    return { problem, line };
   }
 }

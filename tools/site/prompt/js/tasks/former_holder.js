@@ -71,7 +71,10 @@ export class FormerHolder {
   #failure({ calls, history }) {
     const { key } = this;
     for (const { value, revision, isDeletion } of history.filter((each) => each.key === key)) {
-      const call = calls.find((each) => each.revision === revision);
+      // The end of a lease is not the reader's call, so the write that attached the key is blamed.
+      const call =
+        calls.find((each) => each.revision === revision) ??
+        calls.findLast((each) => each.hasStored(key) && each.revision < revision);
       const sender = this.clients.find((client) => client.value === value);
       if (isDeletion)
         return { problem: _("{key} was deleted. Was it attached to a lease?", this), call };

@@ -64,12 +64,18 @@ export class Replacement {
   #failure({ calls }) {
     const members = this.#members;
     const call = calls.findLast(({ story }) => story?.isChange);
+    const last = (verb) => calls.findLast(({ path }) => path === `/cluster/member/${verb}`);
     const d = members.find(({ name }) => name === "d");
     if (members.some(({ id }) => id === this.deadId))
-      return { problem: _("The dead member is still in the member list."), call };
-    if (!d) return { problem: _("No member has the peer URL of d."), call };
+      return { problem: _("The dead member is still in the member list."), call: last("remove") };
+    if (!d) return { problem: _("No member has the peer URL of d."), call: last("add") };
     if (!d.isAvailable) return { problem: _("Member d is not running, or is cut off.") };
-    if (d.isLearner) return { problem: _("Member d is still a learner, so it has no vote."), call };
+    if (d.isLearner) {
+      const problem = /in sync/.test(last("promote")?.story?.end?.text)
+        ? _("This promotion came before d had started and caught up, so d is still a learner.")
+        : _("Member d is still a learner, so it has no vote.");
+      return { problem, call: last("promote") ?? last("add") };
+    }
     const names = members.map(({ name }) => name).sort();
     if (names.join() !== WANTED.join())
       return { problem: _("The members are {names}.", { names: listed(names) }), call };

@@ -1,11 +1,21 @@
 // The exercise v3-api/take-exactly-one.
 import { N_, _ } from "../../../../drawing/language.js";
+import { fromBase64 } from "../etcdctl/bytes.js";
 import { keyRange } from "../etcdctl/kv.js";
 import { covers, pairOf } from "../replay/calls.js";
 import { refuseFaults } from "./faults.js";
 
 const POLL_MS = 100;
 const MIN_CUT_MS = 5000; // the other members elect a leader in that time
+
+/** Whether a comparison holds for a key whose `state` has a property for each target. */
+function holds({ target, result, value, ...numbers }, state) {
+  const actual = state[target];
+  const number = numbers.version ?? numbers.mod_revision ?? numbers.create_revision;
+  const operand = target === "VALUE" ? fromBase64(value) : Number(number);
+  const order = actual < operand ? "LESS" : actual > operand ? "GREATER" : "EQUAL";
+  return result === "NOT_EQUAL" ? order !== "EQUAL" : order === result;
+}
 
 export class Stock {
   // After the timeout, the stock looks the same in the first two cases.
@@ -32,9 +42,10 @@ export class Stock {
   /** Cuts off the leader, so that the first attempt is in its log alone. */
   async beforeWrite(run, call) {
     const { isKept, bob } = this.situation;
-    // In this case, an attempt that could not succeed must not use up the timeout.
-    const isRepeated = isKept && bob === "last" && !this.#firstAttempt?.hasStored(this.key);
-    if ((this.#firstAttempt && !isRepeated) || !call.mayStore(this.key)) return;
+    if (this.#firstAttempt || !call.mayStore(this.key)) return;
+    // A write whose comparisons keep it from running must not use up the timeout.
+    const { succeeded } = await run.request("/kv/txn", { compare: call.request.compare });
+    if (!call.mayStore(this.key, undefined, call.putsIf(succeeded))) return;
     this.#firstAttempt = call;
     const { cluster } = run;
     if (bob === "before") await this.#letBobTakeOne(run);
@@ -104,10 +115,27 @@ export class Stock {
       if (++taken > 1)
         return { problem: _("This write took a second item, from {from} to {to}.", values), call };
     }
-    if (!taken) return { problem: _("None of your writes took an item."), call: writes.at(-1) };
-    const isGuard = (compare) => covers(compare, key) && compare.target !== "CREATE";
-    const call = writes.find(({ request }) => !request.compare?.some(isGuard));
-    const problem = _("This write does not compare {key}, so it could undo Bob's change.", this);
+    const attempt = this.#firstAttempt ?? writes.at(-1);
+    if (!taken) return { problem: _("None of your writes took an item."), call: attempt };
+    // MOD is later than every revision of the run, and equals no number in the script.
+    const revisions = { CREATE: changes[0].revision, MOD: history.at(-1).revision + 0.5 };
+    const call = writes.find((each) => this.#mayUndo(each, revisions));
+    const problem = _("This write could undo a purchase: it also runs if {key} is too low.", this);
     return call ? { problem, call } : null;
+  }
+
+  /** Whether a put could run after other clients have lowered the stock to its value, or below. */
+  #mayUndo(call, revisions) {
+    const { compare = [] } = call.request;
+    const guards = compare.filter((each) => covers(each, this.key));
+    const mayRun = (branch, left) => {
+      const state = { ...revisions, VALUE: `${left}`, VERSION: this.count - left + 1 };
+      const allHold = guards.every((guard) => holds(guard, state));
+      return branch ? allHold : !allHold || guards.length < compare.length;
+    };
+    const isUnsafe = (branch, { key, value }) =>
+      key === this.key && (mayRun(branch, value) || mayRun(branch, value - 1));
+    const branches = compare.length ? [true, false] : [true];
+    return branches.some((branch) => call.putsIf(branch).some((put) => isUnsafe(branch, put)));
   }
 }

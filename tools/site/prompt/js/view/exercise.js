@@ -110,13 +110,14 @@ export class ExercisePrompt {
   }
 
   #draw() {
-    const { output, looks, shell, cluster } = this.#run;
+    const { output, looks, shell, cluster, task } = this.#run;
     for (const line of output.slice(this.#shownCount)) this.console.print(line);
     this.#shownCount = output.length;
     this.console.draw(shell);
     if (shell.state === "busy")
       this.console.field.placeholder = _("Still running. Type a command, or press Ctrl-C.");
-    this.members.draw(looks);
+    const isDead = ({ name }) => Boolean(task.refusal?.("start", [name]));
+    this.members.draw(looks.map((look) => ({ ...look, isDead: isDead(look) })));
     this.paths.draw({ stories: cluster.recorder.stories.slice(-MAX_STORIES / 2) }, false);
     this.drawStatus();
   }

@@ -79,6 +79,7 @@ class Card {
     this.log.replaceChildren(...entries.slice(-ENTRIES).map((each) => entry(each, commit)));
     const start = isRemoved ? _("Start") : _("Restart");
     this.power.textContent = isDown ? start : _("Crash");
+    if (look.isDead) this.power.remove(); // an exercise does not let this member start
     this.cable.textContent = isCut ? _("Reconnect") : _("Cut off");
   }
 }
