@@ -11,7 +11,7 @@ import sys
 import textwrap
 from pathlib import Path
 
-from book.teaching.timings import LECTURE
+from book.teaching.timings import LECTURES
 from book.translation import editions
 
 LISTING = Path(__file__).with_name("released_addresses.txt")
@@ -21,8 +21,8 @@ HEADER = """\
 # docs/contributing/publishing.rst says how to add a release.
 """
 FILES = ("**/*.html", "_static/stages/*.tar.gz")
-# The lecture's sections are slides, which a lecturer may delete. The others follow from the code.
-WITHOUT_ANCHORS = (f"{LECTURE}.html", "slides/", "source/", "docs/reference/api/")
+# A lecture's sections are slides, which a lecturer may delete. The others follow from the code.
+WITHOUT_ANCHORS = (*(f"{x}.html" for x in LECTURES), "slides/", "source/", "docs/reference/api/")
 # Listings, pictures and controls have IDs too, but those change with their content or position.
 ANCHORS = " | ".join(
     f"//article//{element}/@id"

@@ -15,6 +15,7 @@ from weave import story
 from weave.pages import exercise_files, rst
 
 LECTURE = "docs/teaching/raft-in-80-minutes"  # the page of the lecture that opens every course
+LECTURES = (LECTURE, "docs/teaching/using-a-replicated-store")  # composed slide by slide
 DIRECTIVE = "minutes"
 TEACHERS_BLOCK = ".. for-teachers::"
 ROW = re.compile(r"(?P<minutes>[1-9]\d*) +(?P<words>\S.*)")

@@ -8,9 +8,10 @@ const STEPS = ["store", "elections", "replication", "commit", "persistence", "ex
 const PRIMERS = ["what-raft-is-for", ...STEPS.map((step) => `evening-${step}`)].map(
   (name) => `slides/${name}.html`,
 );
+const LECTURE = "slides/using-a-replicated-store.html"; // lecture.mjs tests the opening lecture
 
 export async function checkSlides({ check, open }, chapters) {
-  for (const chapter of [...chapters, ...PRIMERS]) {
+  for (const chapter of [...chapters, ...PRIMERS, LECTURE]) {
     const path = chapter.replace("chapters/", "slides/");
     await check(`slides of ${path.replace(/^slides\/|\.html$/g, "")}`, async () => {
       const { page, complaints, close } = await open(path);

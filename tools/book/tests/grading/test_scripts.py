@@ -3,6 +3,8 @@
 import csv
 import json
 import os
+import re
+import shutil
 import subprocess
 import zipfile
 from pathlib import Path
@@ -10,7 +12,7 @@ from pathlib import Path
 import pytest
 
 from book.common.paths import PRACTICE_VARIABLE, ROOT
-from book.exercises import grading, judge, model, scripts, solutions, workspace
+from book.exercises import grading, judge, model, releases, scripts, solutions, workspace
 from book.exercises.checker import CheckerFailed
 from book.exercises.model import Exercise
 from book.grading import batch, course, gradescope, handout, kit, origin, sandbox, variant
@@ -191,3 +193,20 @@ def test_an_import_and_an_export_keep_a_seeds_answer_and_its_mark(tmp_path: Path
     assert {name: entry["state"] for name, entry in marks.items()} == {
         f"seed-2027/{READ}": "passed"
     }
+
+
+def test_the_sheet_for_teachers_grades_all_six_exercises(tmp_path: Path) -> None:
+    page = (ROOT / "docs" / "teaching" / "store-sheet.rst").read_text(encoding="utf-8")
+    (shown,) = re.findall(r"literalinclude:: (.+)", page)
+    copy, _handout, grade = re.findall(r"^   \$ (.+)", page, re.MULTILINE)
+    assert copy == f"cp docs/teaching/{shown} course.toml"
+    shutil.copyfile(ROOT / "docs" / "teaching" / shown, tmp_path / "course.toml")
+    loaded = course.load(tmp_path / "course.toml", {})
+    assert loaded.release == releases.current()
+    assert sorted(item.exercise.id for item in loaded.items) == sorted(x.id for x in SCRIPTS)
+    assert f" {sum(each.minutes for each in SCRIPTS)} minutes" in page
+    for each in SCRIPTS:
+        workspace.write(tmp_path / "handed-in" / "ida", saved(each.id, loaded.seed))
+    subprocess.run(["sh", "-c", f"{ROOT}/{grade}"], cwd=tmp_path, check=True)
+    with (tmp_path / "handed-in-grades" / "grades.csv").open(encoding="utf-8-sig") as file:
+        assert [row["points"] for row in csv.DictReader(file)] == ["100"]

@@ -190,6 +190,17 @@ def cued(part: nodes.Element, found: list[Slide]) -> list[Slide]:
     return [replace(slide, title=title, lead=lead)]
 
 
+def of_figure(figure: nodes.Element) -> list[Slide]:
+    """Returns the slides that a scene or a picture has in the deck of its page."""
+    if _is(figure, "figure", "scene"):
+        return _scene(figure)
+    return cued(figure, [_picture(figure, figure.parent)])
+
+
+def is_question(node: nodes.Node) -> bool:
+    return bool(_is(node, "details", "question"))
+
+
 def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
     if _has(part, "on-slide"):
         return [composed(part, section)]
@@ -204,7 +215,7 @@ def _block_slides(part: nodes.Element, section: nodes.section) -> list[Slide]:
         return [_picture(part, section)]
     if _has(part, "b-break"):
         return [_break(part)]
-    if _is(part, "details", "question"):
+    if is_question(part):
         return [_check(part, section)]
     if card := next((n for n in part.findall(element) if _is(n, "section", "card")), None):
         points = [one for one in card.children if not LINKS.match(english(one))]

@@ -274,18 +274,18 @@ class Picture(Boxed):
         except (dot.DotError, PictureError) as error:
             raise self.error(str(error)) from None
         caption = make("figcaption", *self.body()) if self.content else None
-        return [
-            make(
-                "figure",
-                raw(
-                    '<div class="picture-view" tabindex="0" role="group" '
-                    f'aria-label="{_("Picture")}">{svg}</div>'
-                ),
-                *([caption] if caption else []),
-                class_="picture",
-                style=f"--w:{dot.width(svg)}px",
-            )
-        ]
+        figure = make(
+            "figure",
+            raw(
+                '<div class="picture-view" tabindex="0" role="group" '
+                f'aria-label="{_("Picture")}">{svg}</div>'
+            ),
+            *([caption] if caption else []),
+            class_="picture",
+            style=f"--w:{dot.width(svg)}px",
+        )
+        figure["figure"] = name  # for slide-of
+        return [figure]
 
 
 def fold_references(app: Sphinx, doctree: nodes.document) -> None:

@@ -49,6 +49,7 @@ class Interactive(Boxed):
         )
         # The slides show this drawing.
         figure["drawing"] = f'<div class="picture-view">{shown["wide"]}</div>'
+        figure["figure"] = name  # for slide-of
         return [figure]
 
     def _initial_state(self, name: str) -> dict[str, Any]:

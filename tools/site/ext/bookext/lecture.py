@@ -1,4 +1,4 @@
-"""The directives of "Raft in 80 minutes". Each subsection of that page is one slide.
+"""The directives of the lectures, such as "Raft in 80 minutes". Each subsection is one slide.
 
 docs/contributing/directives.rst describes the directives, and slides.py writes the deck.
 """
@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import subprocess
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -15,9 +16,10 @@ from docutils.parsers.rst import directives
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from book.teaching.timings import LECTURE
-from bookext import front, play, slides
+from book.teaching.timings import LECTURES
+from bookext import deck_borrowed, front, play, slides
 from bookext.deck import Slide
+from bookext.deck_text import as_lead, sentences
 from bookext.directives import Boxed
 from bookext.nodes import make, raw
 from weave.pages.words import N_, _
@@ -95,15 +97,21 @@ class Run(SphinxDirective):
                 raise self.error(f"lecture-run does not know {name} — choose from {known}")
 
 
-def select(page: nodes.Element) -> list[Slide]:
+def select(app: Sphinx, name: str, page: nodes.Element) -> list[Slide]:
     top = next(page.findall(nodes.section))
     title, shown, notes = _parts(top)
     found = [Slide("first", title, shown[:2], notes)]  # the subtitle and the credit
     for section in top.findall(nodes.section, include_self=False):
         title, shown, notes = _parts(section)
+        lead: list[nodes.Node] = []
+        if shown and "slide_of" in shown[-1]:
+            *own, link = shown
+            other = deck_borrowed.slide(app.env, link, name)
+            lead = as_lead([one for part in own for one in sentences(part)]) if own else other.lead
+            shown, notes = other.shown, [*notes, link]
         if shown:
             topic = make("small", nodes.Text(section.parent[0].astext()))
-            found.append(Slide("lecture", [topic, *title], shown, notes))
+            found.append(Slide("lecture", [topic, *title], shown, notes, lead))
     return found
 
 
@@ -115,7 +123,7 @@ def _parts(section: nodes.section) -> tuple[list[nodes.Node], ...]:
 
 
 def _add_assets(app: Sphinx, pagename: str, *_context: Any) -> None:
-    if pagename == LECTURE:
+    if pagename in LECTURES:
         app.add_css_file("play/animation/cluster.css")
         app.add_css_file(SHEET, priority=900)
         app.add_js_file("play/lecture/start.js", type="module")
@@ -123,9 +131,11 @@ def _add_assets(app: Sphinx, pagename: str, *_context: Any) -> None:
 
 def setup(app: Sphinx) -> None:
     sheets = (SHEET, "slides/lecture.css")
-    slides.SOURCES[LECTURE] = slides.Source(Path(LECTURE).name, select, sheets=sheets)
+    for page in LECTURES:
+        slides.SOURCES[page] = slides.Source(Path(page).name, partial(select, app, page), sheets)
     for name in LABELS:
         app.add_directive(name, Box)
     app.add_directive("speaker-notes", Notes)
     app.add_directive("lecture-run", Run)
+    app.add_directive("slide-of", deck_borrowed.SlideOf)
     app.connect("html-page-context", _add_assets)
