@@ -22,8 +22,8 @@ logger = logging.getLogger(__name__)
 
 def _read_table(app: Sphinx, env: Any) -> list[str]:
     """Returns the pages whose rows have changed, which Sphinx then writes again."""
-    before = getattr(env, "old_anchors", {})
-    env.old_anchors = table = tomllib.loads((Path(app.srcdir) / TABLE).read_text("utf-8"))
+    before, path = getattr(env, "old_anchors", {}), Path(app.srcdir) / TABLE
+    env.old_anchors = table = tomllib.loads(path.read_text("utf-8")) if path.exists() else {}
     return [page for page in env.found_docs if table.get(page) != before.get(page)]
 
 
