@@ -89,7 +89,11 @@ def update_pages(edition: Edition) -> list[str]:
                 "correct the page name",
             )
     with tempfile.TemporaryDirectory() as folder:
-        _warnings(_sphinx(edition, "messages", Path(folder), Path(folder) / "doctrees"))
+        done = _sphinx(edition, "messages", Path(folder), Path(folder) / "doctrees")
+        # A failed directive yields no text, so an update would delete its translations.
+        if errors := [line for line in _warnings(done) if "ERROR" in line]:
+            details = "\n".join(errors[:20])
+            raise Refusal(f"no catalogue was updated:\n{details}", "fix the errors above")
         read = json.loads((Path(folder) / "messages.json").read_text(encoding="utf-8"))
     for name, found in read["catalogues"].items():
         _update(edition, name, (Entry(*one) for one in found))

@@ -12,6 +12,7 @@ EXT = Path(__file__).resolve().parents[1]
 ROOT = EXT.parents[2]
 sys.path[:0] = [str(EXT), str(ROOT / "tools")]
 
+from book.common.refusal import Refusal  # noqa: E402
 from book.common.terminal import Quiet  # noqa: E402
 from book.site import editions as sites  # noqa: E402
 from book.translation import catalogues, editions  # noqa: E402
@@ -163,6 +164,14 @@ def test_a_changed_sentence_marks_exactly_its_paragraph_before_and_after_the_com
         ("A leader has seven", "A leader has five")
     ]
     assert marked(built(book)) == [paragraph]
+
+
+def test_a_page_with_an_error_keeps_its_translations(book):
+    before = book.catalogue("index").read_text()
+    (book.root / "index.rst").write_text("Title\n=====\n\n.. no-such-directive::\n")
+    with pytest.raises(Refusal, match="no-such-directive"):
+        sites.update_pages(book)
+    assert book.catalogue("index").read_text() == before
 
 
 def test_an_outdated_translation_with_a_broken_link_falls_back_to_english(book):
