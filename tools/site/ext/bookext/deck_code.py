@@ -88,7 +88,8 @@ def cut(
 def repair(attempt: Attempt, chapter: Sequence[Attempt]) -> str:
     """Returns the HTML of an attempt's first repair, cut down to `repaired_by` if that is given."""
     texts = map(attempt.as_printed, ["\n".join(attempt.lines), attempt.repairs(chapter)[0]])
-    code = marked(*(re.sub(r"  //.*", "", text) for text in texts))  # a comment is no change
+    old, new = (re.sub(r"  //.*", "", text) for text in texts)  # a comment is no change
+    code = marked(old, new)
     facts = f'class="excerpt x-attempt x-version" data-repairs="{attempt.name}"'
     html = figure(facts, attempt.symbol.name, _("The repair"), "", code)
     return cut(html, [piece for piece in attempt.repaired_by if piece in code_of(code)])
