@@ -15,6 +15,7 @@ export class Copy {
   refusal = refuseFaults;
   #copy = new Map();
   #reads = []; // that have replaced a part of the copy, as {request, revision}
+  #starts = new Map(); // the first revision of each watch of the whole prefix, by its call
   #turns = 0;
 
   constructor(vary) {
@@ -39,7 +40,7 @@ export class Copy {
   onResponse(run, call, response) {
     const reads = call.reads.filter(isComplete);
     for (const read of reads) this.#replace(read, response.header);
-    if (this.#watchesAll(call)) for (const event of response.events ?? []) this.#apply(event);
+    if (this.#watchesAll(call)) this.#follow(call, response);
     if (call.reads.length || response.created) run.act(() => this.#letBobWrite(run));
   }
 
@@ -52,6 +53,21 @@ export class Copy {
     const ends = [this.prefix, `${this.prefix}\u{10ffff}`];
     const ranges = requests.flatMap((each) => each?.create_request ?? []);
     return ranges.some((range) => ends.every((key) => covers(range, key)));
+  }
+
+  #follow(call, { created, canceled, header, events = [] }) {
+    const asked = Number(call.requests[0].create_request.start_revision);
+    if (created) this.#starts.set(call, asked || Number(header.revision) + 1);
+    if (canceled) this.#starts.delete(call);
+    for (const event of events) this.#apply(event);
+  }
+
+  /** Whether the watches began too late for some keys, even if Bob has changed none of those. */
+  #hasGap() {
+    const start = Math.min(...this.#starts.values());
+    return [this.prefix, ...this.#copy.keys()].some((key) =>
+      this.#reads.every(({ request, revision }) => !covers(request, key) || revision + 1 < start),
+    );
   }
 
   #replace({ request, response: { kvs = [] } }, header) {
@@ -104,7 +120,8 @@ export class Copy {
     const missed = latest.find(
       ({ key, value, isDeletion }) => this.#copy.get(key) !== (isDeletion ? undefined : value),
     );
-    if (!missed) return null;
+    const gap = _("This watch starts too late: a change after your read could be missed.");
+    if (!missed) return this.#hasGap() ? { problem: gap, line } : null;
     const problem = missed.isDeletion
       ? _("The copy still has {key}, which was deleted at revision {revision}.", missed)
       : _("The copy lacks {key}, which was written at revision {revision}.", missed);
