@@ -17,7 +17,8 @@ class Offering : public testing::Test, public test::Alone {
     EXPECT_FALSE(node->propose(forever, "."));
     std::string all;
     while (!all.ends_with('.')) {
-      for (const auto& entry : turn()->committedEntries) all += entry.data.view();
+      const auto rd = turn();
+      for (const auto& entry : rd->committedEntries) all += entry.data.view();
     }
     return all;
   }
