@@ -141,7 +141,7 @@ export class Run {
   }
 
   put(key, value, more = {}) {
-    return this.request("/kv/put", { key: toBase64(key), value: toBase64(`${value}`), ...more });
+    return this.request("/kv/put", { key: toBase64(key), value: toBase64(String(value)), ...more });
   }
 
   onCall(call) {
