@@ -47,7 +47,8 @@ def _insert(app: Sphinx, doctree: nodes.document, page: str) -> None:
         place = places.get(anchor)
         if place is None:
             remedy = f"in {TABLE}, name the passage that now has its subject"
-            logger.warning(f"the page has no #{anchor} — {remedy}", location=page)
+            if app.config.language == "en":  # an edition has only the titles of untranslated pages
+                logger.warning(f"the page has no #{anchor} — {remedy}", location=page)
         elif isinstance(place, nodes.section):
             place["ids"] += former
         else:
