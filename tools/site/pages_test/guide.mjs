@@ -401,6 +401,8 @@ async function checkSwitch(visit) {
   const follow = async (page) => {
     const { x, y, width, height } = await page.locator("a.other-language").boundingBox();
     ok(y >= 0, "the switch is above the window");
+    const title = await page.locator(".mobile-header .brand").boundingBox();
+    ok(!title || title.x + title.width <= x, "the switch covers the book's title");
     const loaded = page.waitForEvent("load");
     await page.mouse.click(x + width / 2, y + height / 2); // fails if something covers the link
     await loaded;
