@@ -1,6 +1,7 @@
 # One build: the node, its tests, its programs, and the scenes that pictures are drawn from.
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 4.4)
 project(raft_step_by_step LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no file imports a C++ module, and scanning takes time
 
 include(code/rooms.cmake)
 
@@ -33,7 +34,7 @@ if(NOT BOOK_WORKSHOP)
 endif()
 #endif
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
@@ -51,11 +52,11 @@ elseif(NOT CMAKE_BUILD_TYPE)
 endif()
 
 add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
-if(CMAKE_CXX_COMPILER_ID MATCHES Clang AND CMAKE_CXX_COMPILER_VERSION VERSION_GREATER_EQUAL 17)
-  # Clang 19 warns of [x = x], which Clang 14 needs in order to capture a structured binding.
+if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
+  # Clang 19 warns of a lambda's capture [x = x].
   add_compile_options(-Wno-shadow)
-  # It also warns that std::stable_sort in libstdc++ 12 calls a deprecated function. GCC and
-  # Clang 16 still report deprecated calls in our own code.
+  # It also warns that std::stable_sort in libstdc++ 12 calls a deprecated function. GCC still
+  # reports deprecated calls in our own code.
   add_compile_options(-Wno-deprecated-declarations)
 endif()
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # failures say code/raft/log.cpp

@@ -18,8 +18,11 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 } # the check `update` builds an earlier commit
       - run: git config --global --add safe.directory "$PWD"
+      - run: sh tools/toolchain.sh python cmake
+      - uses: actions/setup-node@v6
+        with: { node-version: "26", package-manager-cache: false }
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
-        with: { go-version: "1.26", cache: false }
+        with: { go-version: "1.27", cache: false }
       - uses: mamba-org/setup-micromamba@v3 # the check `kubernetes` downloads its programs with it
         with: { init-shell: none }
       - run: .ci/forbid-skips ./book test --all --shard ${{ matrix.shard }}/${{ strategy.job-total }}

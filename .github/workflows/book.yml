@@ -19,8 +19,11 @@ jobs:
         with: { fetch-depth: 0 } # some checks build an earlier release
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
+      - run: sh tools/toolchain.sh python cmake
+      - uses: actions/setup-node@v6
+        with: { node-version: "26", package-manager-cache: false }
       - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
-        with: { go-version: "1.26", cache: false }
+        with: { go-version: "1.27", cache: false }
       - uses: actions/cache@v5
         with:
           path: |
@@ -69,6 +72,9 @@ jobs:
       - uses: actions/checkout@v6
         with: { fetch-depth: 0 }
       - run: git config --global --add safe.directory "$PWD"
+      - run: sh tools/toolchain.sh python cmake
+      - uses: actions/setup-node@v6
+        with: { node-version: "26", package-manager-cache: false }
       - uses: actions/cache@v5
         with:
           path: ~/.cache/ccache

@@ -18,6 +18,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v6
+      - run: sh tools/toolchain.sh python cmake
       - run: |
           first=$(((${{ github.run_number }} * 8 + ${{ matrix.part }}) * 1000000 + 1))
           ./book simulate "$first..$((first + 999999))" --json | tee "part${{ matrix.part }}.json"
@@ -38,6 +39,7 @@ jobs:
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
       - uses: actions/checkout@v6
+      - run: sh tools/toolchain.sh python cmake
       - uses: actions/download-artifact@v8
         with: { merge-multiple: true }
       - run: cat part*.json > all.json && ./book simulate --total all.json

@@ -2,7 +2,7 @@
 // it on the first day. The chapter begins with it. It loses no letter, and still leaves a
 // sender waiting for ever whose letter has been taken. From the top folder of the book:
 //
-//   g++ -std=c++20 -pthread exercises/channels/mailbox.cpp -o build/mailbox
+//   g++ -std=c++23 -pthread exercises/channels/mailbox.cpp -o build/mailbox
 //   build/mailbox
 #include <chrono>
 #include <condition_variable>

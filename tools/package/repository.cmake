@@ -42,7 +42,7 @@ endif()
 
 if(BOOK_WORKSHOP AND BOOK_STAGE)
   # story.toml lists the stage's files, and a generated header defines the guards' stage names.
-  find_program(BOOK_PYTHON NAMES python3 PATHS /usr/bin NO_DEFAULT_PATH)
+  find_program(BOOK_PYTHON NAMES python3.15 python3)
   execute_process(
     COMMAND ${BOOK_PYTHON} -B -m weave cmake --out ${PROJECT_BINARY_DIR}/story "${BOOK_STAGE}"
     WORKING_DIRECTORY ${PROJECT_SOURCE_DIR}/tools COMMAND_ERROR_IS_FATAL ANY)

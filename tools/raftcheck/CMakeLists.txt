@@ -1,14 +1,15 @@
 # raftcheck belongs to no stage. `./book raftcheck` builds this directory alone, and the packages
 # add it as a subdirectory.
-cmake_minimum_required(VERSION 3.21)
+cmake_minimum_required(VERSION 4.4)
 project(raftcheck LANGUAGES CXX)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no file imports a C++ module, and scanning takes time
 
 get_filename_component(root ${PROJECT_SOURCE_DIR}/../.. ABSOLUTE)
 include(${root}/tools/package/version.cmake)
 find_package(Threads REQUIRED)
 find_path(JSON_HPP nlohmann/json.hpp REQUIRED)
 
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
 # A reader waits for the first build, and headers are most of what the compiler reads.

@@ -37,7 +37,7 @@ def read(file: Path) -> Any:
     try:
         result = json.loads(file.read_bytes())
         os.utime(file)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         raise KeyError(file) from None
     return result
 

@@ -31,6 +31,6 @@ def is_busy(pid: int) -> bool:
 def _state_and_parent(folder: Path) -> tuple[str, str]:
     try:
         state, parent, *_ = (folder / "stat").read_bytes().rpartition(b") ")[2].decode().split()
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return "Z", ""
     return state, parent

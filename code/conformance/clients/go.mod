@@ -1,7 +1,7 @@
 // etcd's own clients, and its end-to-end tests: raftetcd is shown to them.
 module raftbystep/conformance/clients
 
-go 1.26.0
+go 1.27
 
 tool (
 	go.etcd.io/etcd/etcdctl/v3

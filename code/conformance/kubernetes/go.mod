@@ -1,7 +1,7 @@
 // Kubernetes' own storage layer, with raftetcd behind it.
 module raftbystep/conformance/kubernetes
 
-go 1.26.0
+go 1.27
 
 require (
 	go.etcd.io/etcd/client/v3 v3.7.0

@@ -51,7 +51,7 @@ def run_ours(program: Path) -> Rows:
     )
     try:
         found = json.loads(done.output)["benchmarks"]
-    except (ValueError, KeyError):
+    except ValueError, KeyError:
         raise Refusal(f"{program.name} failed:\n{done.tail(5)}") from None
     unit = {"ns": 1.0, "us": 1e3, "ms": 1e6, "s": 1e9}
     return {

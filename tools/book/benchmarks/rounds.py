@@ -7,16 +7,14 @@ from dataclasses import dataclass
 from math import comb
 from pathlib import Path
 from statistics import median
-from typing import TypeVar
 
 from book.common import terminal
 
-Result = TypeVar("Result")
 CONFIDENCE = 0.95
 CELL_WIDTH = 10
 
 
-def alternate(
+def alternate[Result](
     title: str, servers: Mapping[str, Path], count: int, measure: Callable[[Path], Result]
 ) -> dict[str, list[Result]]:
     """Measures every server once per round, and returns each server's results by round. The order

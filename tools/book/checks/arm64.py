@@ -78,7 +78,7 @@ def raftcheck(scratch: Path) -> Iterator[Outcome]:
     }
     for name, (tester, env) in machines.items():
         emulation.run([*tester, "--new", "cpp", scratch / name])
-        emulation.run(["make", "-C", scratch / name, f"CXX={CLANG}", "CXXFLAGS=-std=c++20"], env)
+        emulation.run(["make", "-C", scratch / name, f"CXX={CLANG}", "CXXFLAGS=-std=c++23"], env)
         for file in ("tests/raft.py", "starters/python/glue.py"):
             shutil.copy(program.SOURCE / file, scratch / name)
     for label, code, arguments in (

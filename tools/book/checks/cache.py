@@ -54,7 +54,8 @@ def _code_digest(check: Check) -> str:
     """Hashes the code and the arguments that implement the check."""
     run, arguments = check.run, ""
     if isinstance(run, partial):
-        run, arguments = run.func, repr((run.args, run.keywords))
+        arguments = repr((run.args, run.keywords))
+        run = run.func
     module = inspect.getmodule(run)
     return digest(arguments, modules.digest_of(module.__name__ if module else ""))
 

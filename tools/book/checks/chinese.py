@@ -6,9 +6,8 @@ from __future__ import annotations
 
 import os
 import shutil
-import sys
 
-from book.checks import decks, links, pages, pypi
+from book.checks import decks, links, pages
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import BUILD
 from book.serving.browsers import chromium
@@ -26,17 +25,13 @@ def catalogues(_: Context) -> Outcome:
     return of_errors(len(reports), problems, log)
 
 
-def check(context: Context) -> Outcome:
-    """Builds and tests the Chinese pages. With --only, also builds them with PyPI's Sphinx."""
+def check(_: Context) -> Outcome:
+    """Builds and tests the Chinese pages."""
     edition = editions.named("zh")
     pages.ensure_products()
     shutil.rmtree(BUILD_DIR, ignore_errors=True)
     shutil.copytree(pages.PAGES, SITE, copy_function=os.link)
-    problems = []
-    for python in dict.fromkeys(
-        [pypi.python() if context.named else sys.executable, sys.executable]
-    ):
-        problems += sites.build(edition, SITE, BUILD_DIR / "doctrees", python=python)
+    problems = sites.build(edition, SITE, BUILD_DIR / "doctrees")
     problems += decks.translation_problems(SITE, edition.folder)
     valid, broken = links.check(SITE, edition.folder)
     if problems or broken:

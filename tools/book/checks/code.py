@@ -40,7 +40,7 @@ MAX_REPEATED_BYTES = 40_000  # of a module's tests that the last stage runs too;
 STRESS_RUNS = 10
 FUZZ_RUNS = 10_000
 LONG_FUZZING = ("-runs=200000", "-max_total_time=120")  # with --only
-NO_FUZZER = "no clang++-16 or newer with its fuzzer runtime is installed"
+NO_FUZZER = f"{cmake.QUICK} with its fuzzer runtime is not installed"
 SUPPRESSED = Path(__file__).with_name("tsan.txt")
 POWER_CUTS = 100_000
 TURNS = 8  # of so many stages one compiles the pictures' programs
@@ -243,20 +243,17 @@ def _built_stage(name: str, whole: bool) -> tuple[Path, str]:
 
 def warnings(stages: tuple[str, ...], _: Context) -> Outcome:
     """Fails on the warnings that `./book test` tolerates in its `stages`. The last stage must also
-    be free of warnings with the other version of clang that the setup accepts."""
+    be free of warnings with g++."""
     outcomes = []
     for name in stages:
         where, complaint = _built_stage(name, whole=False)
         if complaint:
             return broken(complaint)
         outcomes.append(_without_warnings(where, reading.compiled_entries(where)))
-    others = [clang for clang in cmake.QUICK if clang != cmake.quick_compiler()]
-    return combined([*outcomes, *map(_last_stage_parsed_by, others)])
+    return combined([*outcomes, _last_stage_parsed_by("g++")])
 
 
 def _last_stage_parsed_by(compiler: str) -> Outcome:
-    if not shutil.which(compiler):
-        return Outcome(skipped_tests=(f"{compiler} is not installed",))
     where = stage_tree() / f"t-{compiler}"
     done = cmake.configure(where.parent, where, compiler=compiler)
     if not done.ok:
@@ -345,18 +342,14 @@ def power_cuts(_: Context) -> Outcome:
     return Outcome(int(found[1]), 0, done.output)
 
 
-def _clangs() -> list[str]:
-    return [
-        name
-        for name in ("clang++-16", "clang++-17", "clang++-18", "clang++-19", "clang++-20")
-        if shutil.which(name)
-    ]
+def _clang_with(runtime: str) -> str:
+    """Returns clang if it is installed with the runtime of a sanitizer, or else ""."""
+    clang = cmake.quick_compiler()
+    return clang if clang and _has_runtime(clang, runtime) else ""
 
 
 def _sanitizing_compiler(runtime: str) -> str:
-    """Returns a clang whose runtime for a sanitizer is installed, or else g++. The installed
-    runtime may belong to another version than the clang of the other builds."""
-    return next((name for name in _clangs() if _has_runtime(name, runtime)), "g++")
+    return _clang_with(runtime) or "g++"
 
 
 def _with_names(*options: str) -> str:
@@ -402,7 +395,7 @@ def asan(_: Context) -> Outcome:
         outcome.log = "leak detection is off: this system forbids ptrace\n" + outcome.log
     if _sanitizing_compiler("asan") == "g++":
         outcome.log = (
-            "built with g++: clang++-16 or newer with its runtime is not installed\n" + outcome.log
+            f"built with g++: {cmake.QUICK} with its runtime is not installed\n" + outcome.log
         )
     return outcome
 
@@ -419,7 +412,7 @@ def fuzz(context: Context) -> Outcome:
 
 
 def fuzzing_compiler() -> str:
-    return next((name for name in _clangs() if _has_runtime(name, "fuzzer")), "")
+    return _clang_with("fuzzer")
 
 
 def run_fuzzer(fuzzer: Path, context: Context, *corpus: str, runs: int = FUZZ_RUNS) -> Outcome:

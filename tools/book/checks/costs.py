@@ -34,7 +34,7 @@ def default(name: str) -> float:
 def measured() -> dict[str, float]:
     try:
         return _read(MEASURED)
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
 
 

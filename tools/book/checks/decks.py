@@ -54,7 +54,7 @@ def _read(file: Path) -> str:
 
 
 def _parsed(text: str) -> Any:
-    from lxml import html  # imported here, because ./book installs it on demand
+    from lxml import html
 
     return html.fromstring(text)
 

@@ -124,7 +124,7 @@ def _other_checks(story: Story) -> list[Check]:
             "the committed Graphviz diagrams match their sources",
             state_pictures.check,
             WEAVE + ("diagrams", "examples", "locale", "chapters", "docs", "index.rst"),
-            tools="catalogues",
+            tools="none",
         ),
         _test(
             "book",
@@ -175,7 +175,7 @@ def _warnings(story: Story) -> Check:
         quick=False,
         needs=(LAST_BUILD,),
         after=tuple(f"stage-{name}" for name in stages),  # which build in the same directories
-        tools="warnings",
+        tools="stages",
     )
 
 

@@ -21,7 +21,7 @@ from weave.files import write_if_changed
 
 BUILD_DIR = BUILD / "test" / "arm64"
 TRIPLE = "aarch64-linux-gnu"
-CLANG = cmake.quick_compiler() or cmake.QUICK[-1]
+CLANG = cmake.QUICK
 QEMU = ("qemu-aarch64", "-L", f"/usr/{TRIPLE}")
 GOOGLETEST = Path("/usr/src/googletest")
 LIBRARIES = BUILD_DIR / "lib"

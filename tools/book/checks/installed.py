@@ -40,7 +40,7 @@ def check(_: Context) -> Outcome:
 
 def shipped(_: Context) -> Outcome:
     """Builds the packages as a release does, with g++ and link-time optimisation."""
-    clang = next(filter(None, map(shutil.which, cmake.QUICK)), None)
+    clang = shutil.which(cmake.QUICK)
     if not clang:
         return Outcome(skipped="clang is not installed")
     with tempfile.TemporaryDirectory() as folder:

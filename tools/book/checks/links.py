@@ -35,7 +35,7 @@ class Page:
         self.targets: list[tuple[int, str]] = []
         self.anchors: set[str] = {"", "top"}
         self.base = ""
-        from lxml import etree  # which comes with the tests' packages
+        from lxml import etree
 
         read = etree.HTMLParser(encoding="utf-8", huge_tree=True)
         tree = etree.parse(BytesIO(TOKEN.sub(b"", path.read_bytes())), read)

@@ -99,7 +99,7 @@ def of_junit(report: Path, done: Done) -> Outcome:
     """An outcome of a tool that writes JUnit's XML, as CTest and pytest do."""
     try:
         root = ElementTree.parse(report).getroot()
-    except (OSError, ElementTree.ParseError):
+    except OSError, ElementTree.ParseError:
         return broken(done.output)
     suites = [root] if root.tag == "testsuite" else list(root)
     total = sum(int(s.get("tests", 0)) for s in suites)

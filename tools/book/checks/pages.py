@@ -1,5 +1,5 @@
 """Checks of the book: its pages built strictly, its links, and its pages in a real
-browser. `insertion` builds it once more, with PyPI's Sphinx."""
+browser."""
 
 from __future__ import annotations
 

@@ -58,7 +58,7 @@ def rawnode() -> Path:
     BUILD_DIR.mkdir(parents=True, exist_ok=True)
     unit, built = BUILD_DIR / "rawnode.cpp", BUILD_DIR / "rawnode"
     unit.write_text("".join(f'#include "{path}"\n' for path in sources), encoding="utf-8")
-    flags = ["-std=c++20", "-O1", "-DRAFT_CHECK_INVARIANTS=false", f"-I{code}"]
+    flags = ["-std=c++23", "-O1", "-DRAFT_CHECK_INVARIANTS=false", f"-I{code}"]
     done = process.run(["c++", *flags, unit, "-o", built], timeout=900)
     if not done.ok:
         raise Refusal(

@@ -1,8 +1,9 @@
 """The check `readme`: the README's first commands succeed in a new minimal Debian 12.
 
 They run in their order and as typed, so each one meets the packages that the earlier ones have
-installed. The system starts with git and a clone of the working tree, and with none of this
-machine's caches. build/test/readme/ has each command's output, and after a failure also the system.
+installed. The system starts with git, Python, CMake and a clone of the working tree, and with none
+of this machine's caches. build/test/readme/ has each command's output, and after a failure also the
+system.
 
 The system gets this machine's hosts file, proxy variables and local certificates. It downloads
 etcd's source only if BOOK_ETCD_SOURCE is set.
@@ -41,7 +42,9 @@ def check(_: Context) -> Outcome:
     FOLDER.mkdir(parents=True)
     machine = IsolatedDebian(FOLDER / "debian")
     machine.install_packages("git")
-    outcome = run_in_order(machine, _clone(machine), commands(), FOLDER)
+    clone = _clone(machine)
+    machine.run("sh", clone / "tools/toolchain.sh", "python", "cmake")
+    outcome = run_in_order(machine, clone, commands(), FOLDER)
     if outcome.ok:
         shutil.rmtree(machine.root)
     return outcome

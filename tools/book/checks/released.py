@@ -91,7 +91,7 @@ def _split(file: str, folders: set[str]) -> tuple[str, str]:
 
 
 def _anchors(page: Path) -> set[str]:
-    from lxml import etree  # imported here, because ./book installs it on demand
+    from lxml import etree
 
     tree = etree.parse(page, etree.HTMLParser(encoding="utf-8", huge_tree=True))
     return {str(anchor) for anchor in tree.xpath(ANCHORS) if not NUMBERED.fullmatch(anchor)}

@@ -12,8 +12,7 @@ from __future__ import annotations
 import json
 import re
 import shutil
-import tempfile
-import tomllib
+import sys
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path
@@ -26,7 +25,6 @@ from book.common.refusal import Refusal
 
 NPM = ROOT / "node_modules"
 VENDORED = ROOT / "tools" / "site" / "static" / "vendor"  # libraries that we do not edit
-RUFF = Path(__file__).with_name("ruff.mjs")
 
 
 def clang_format(paths: Sequence[Path], rewrite: bool = False) -> list[str]:
@@ -38,20 +36,22 @@ def clang_format(paths: Sequence[Path], rewrite: bool = False) -> list[str]:
 
 
 def ruff(paths: Sequence[Path], rewrite: bool = False) -> list[str]:
-    options = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))["tool"]["ruff"]
-    asked = {"files": [str(path) for path in paths], "options": options, "rewrite": rewrite}
-    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        json.dump(asked, file)
-        file.flush()
-        # Optimising ruff's WebAssembly would take Node far longer than the run itself.
-        command = ["node", "--liftoff-only", str(RUFF), file.name]
-        return _said(process.run(command, cwd=ROOT), r"^.+: .+$", code=0)
+    found = []
+    rules = ["--config", "pyproject.toml", "--no-cache", "--output-format", "concise"]
+    for action in ("check --fix", "format") if rewrite else ("check", "format --check"):
+        done = process.run(
+            [sys.executable, "-m", "ruff", *action.split(), *rules, *paths], cwd=ROOT
+        )
+        found += _said(done, r"^.+\.py:\d+.*$")
+    return found
 
 
 def mypy(paths: Sequence[Path], _: bool = False) -> list[str]:
     rules = ["--config-file", "pyproject.toml", "--no-error-summary"]
     source = [path for path in paths if "tests" not in path.parts]  # tests need no annotations
-    return _said(process.run(["mypy", *rules, *source], cwd=ROOT), r"^.+: error: .+$")
+    return _said(
+        process.run([sys.executable, "-m", "mypy", *rules, *source], cwd=ROOT), r"^.+: error: .+$"
+    )
 
 
 def eslint(paths: Sequence[Path], rewrite: bool = False, cwd: Path = ROOT) -> list[str]:
@@ -139,19 +139,18 @@ class Linter:
 CPP = ("code", "diagrams", "examples", "exercises", "tools")
 PYTHON = ("conf.py", "tools")
 SCRIPTS = ("eslint.config.mjs", "tools")
-RUFF_PACKAGE = "@astral-sh/ruff-wasm-nodejs"
 LINTERS = (
     Linter("clang-format", "C++ is formatted according to .clang-format", clang_format,
            (".cpp", ".hpp"), CPP, "clang-format-16", rules=(".clang-format",),
            tools="clang-format"),
     Linter("clang-tidy", "likely bugs in the C++ of the node and of raftcheck", tidy.lint,
-           (".cpp",), ("code", "tools/raftcheck"), "clang-tidy-16",
+           (".cpp",), ("code", "tools/raftcheck"), "clang-tidy-19",
            rules=(".clang-tidy", "chapters/story.toml"),
            deep=True, depth=Depth.ALL, tools="tidy"),
     Linter("ruff", "Python: formatting, imports, likely bugs", ruff,
-           (".py",), PYTHON, package=RUFF_PACKAGE, rules=("pyproject.toml",)),
-    Linter("mypy", "Python: types", mypy, (".py",), PYTHON, "mypy", rules=("pyproject.toml",),
-           tools="mypy"),
+           (".py",), PYTHON, rules=("pyproject.toml",), tools="none"),
+    Linter("mypy", "Python: types", mypy, (".py",), PYTHON, rules=("pyproject.toml",),
+           tools="none"),
     Linter("eslint", "JavaScript: likely bugs, lines of at most 100 columns", eslint,
            (".js", ".mjs"), SCRIPTS, package="eslint", rules=("package-lock.json",),
            after=("prettier",)),

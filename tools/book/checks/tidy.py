@@ -62,7 +62,7 @@ def _run(path: Path, *more: str) -> list[str]:
     flags = [
         *("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,ipa=none"),
         *more,
-        "-std=c++20",
+        "-std=c++23",
         f"-I{ROOT / 'code'}",
         f"-I{ROOT / 'tools'}",
         '-DRAFTCHECK_VERSION=""',
@@ -71,7 +71,7 @@ def _run(path: Path, *more: str) -> list[str]:
         "-DRAFT_CHECK_INVARIANTS=true",
     ]
     done = process.run(
-        ["clang-tidy-16", f"--config-file={ROOT / '.clang-tidy'}", "--quiet", path, "--", *flags],
+        ["clang-tidy-19", f"--config-file={ROOT / '.clang-tidy'}", "--quiet", path, "--", *flags],
         cwd=ROOT,
         timeout=600,
     )

@@ -133,14 +133,11 @@ def _natively(program: Path, texts: dict[str, str], folder: Path) -> dict[str, P
 
 def _in_node(program: Path, texts: dict[str, str], folder: Path) -> dict[str, Played]:
     _write(texts, folder)
-    version = re.match(r"v(\d+)", process.run(["node", "--version"]).output)
-    # Debian 12's Node wants to be asked for WASI.
-    asked = ["--experimental-wasi-unstable-preview1"] if version and int(version[1]) < 20 else []
     names, said = list(texts), ""
     for start in range(0, len(names), AT_ONCE):
         some = names[start : start + AT_ONCE]
         said += process.run(
-            ["node", "--no-warnings", *asked, PLAYER, program, *some], cwd=folder, timeout=LIMIT
+            ["node", "--no-warnings", PLAYER, program, *some], cwd=folder, timeout=LIMIT
         ).output
     codes = dict(text.split(" ") for text in said.splitlines() if text.count(" ") == 1)
     return {

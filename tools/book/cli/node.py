@@ -300,7 +300,7 @@ def conformance(
     if mixed is not None:
         if api or e2e:
             raise Refusal("--mixed cannot be combined with --api or --e2e", "give one of them")
-        install.ensure("differential")
+        install.ensure("cluster")
         from book.lab.differential import runs
 
         runs.command(mixed, seed, count, replay, program, etcd_program)

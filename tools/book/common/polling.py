@@ -4,14 +4,11 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from typing import TypeVar
 
 from book.common.refusal import Refusal
 
-T = TypeVar("T")
 
-
-def until(
+def until[T](
     condition: Callable[[], T],
     description: str,
     seconds: float,

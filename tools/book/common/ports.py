@@ -4,17 +4,15 @@ from __future__ import annotations
 
 from collections.abc import Callable
 from contextlib import suppress
-from typing import TypeVar
 
 from book.common import terminal
 from book.common.refusal import Refusal
 
-Server = TypeVar("Server")
 BOOK_PORT = 8000  # where ./book read serves the book, unless the port is taken
 MAX_PORTS = 50  # the number of ports to try
 
 
-def open_at(requested: int | None, usual: int, listen: Callable[[int], Server]) -> Server:
+def open_at[Server](requested: int | None, usual: int, listen: Callable[[int], Server]) -> Server:
     """Calls `listen`, which binds a port or raises a Refusal. If the user requested a port, no
     other port is tried."""
     if requested is not None:

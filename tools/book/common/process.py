@@ -201,7 +201,7 @@ def hand_over(
     command: Sequence[str | os.PathLike[str]], cwd: Path | str, env: Mapping[str, str]
 ) -> int:
     """Another program has the terminal until it ends, and Ctrl-C is for it."""
-    child = subprocess.Popen([str(part) for part in command], cwd=cwd, env=dict(os.environ) | env)
+    child = subprocess.Popen([str(part) for part in command], cwd=cwd, env={**os.environ, **env})
     before = signal.signal(signal.SIGINT, signal.SIG_IGN)
     try:
         return child.wait()

@@ -17,6 +17,7 @@ TOP = (
     "CMakeLists.txt",
     "CMakePresets.json",
     "book",
+    ".python-version",
     "requirements.txt",
     "package.json",
     "package-lock.json",

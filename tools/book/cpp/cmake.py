@@ -38,8 +38,7 @@ FLAGS = {"Debug": "-O0", "RelWithDebInfo": "-O2 -DNDEBUG", "Release": "-O3 -DNDE
 # CMake's own way starts three processes for each library, two of them slow to start.
 ARCHIVE = "-DCMAKE_CXX_CREATE_STATIC_LIBRARY=rm -f <TARGET> && <CMAKE_AR> qcs <TARGET> <OBJECTS>"
 SWITCHES = headers.SWITCHES  # what the options BOOK_… do
-# They compile in half of g++'s time. Whoever tests the book has the first, who reads it the second.
-QUICK = ("clang++-16", "clang++-19")
+QUICK = "clang++-19"  # it compiles in half of g++'s time
 LLD = "ld.lld-19"
 # Huge pages for a compiler's heap save a tenth to a fifth of its CPU time.
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=67108864"}
@@ -55,7 +54,7 @@ MAX_EXCERPT_CHARACTERS, MAX_LATER_ERRORS = 3000, 10
 
 def quick_compiler() -> str:
     """Returns the installed clang that compiles unoptimised builds, or "" if there is none."""
-    return next(filter(shutil.which, QUICK), "")
+    return QUICK if shutil.which(QUICK) else ""
 
 
 def cache_env() -> dict[str, str]:

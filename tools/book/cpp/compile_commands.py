@@ -9,7 +9,7 @@ from pathlib import Path
 from weave.files import write_if_changed
 
 FILE = "compile_commands.json"
-COMPILER = ["c++", "-std=c++20", "-Wall", "-Wextra"]
+COMPILER = ["c++", "-std=c++23", "-Wall", "-Wextra"]
 
 
 def write(folder: Path, flags: dict[str, list[str]]) -> None:
@@ -54,5 +54,5 @@ def _is_foreign(file: Path) -> bool:
     try:
         commands = json.loads(file.read_bytes())
         return any(one.get("arguments", [])[: len(COMPILER)] != COMPILER for one in commands)
-    except (FileNotFoundError, ValueError, TypeError, AttributeError):
+    except FileNotFoundError, ValueError, TypeError, AttributeError:
         return False

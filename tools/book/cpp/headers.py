@@ -105,7 +105,7 @@ def precompile(
         if _seen.get(build) == known and directory.exists():
             return
         entries = json.loads(commands.read_text(encoding="utf-8"))
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return
     listing = ["ninja", "-C", str(build), "-t", "commands", *target.split()]
     used = process.run(listing).output if target else ""

@@ -63,7 +63,7 @@ def _known(exercise: Exercise, digest_now: str) -> dict[str, Said]:
     """What was said when the exercise passed as it is now; nothing if it did not."""
     try:
         return json.loads(_kept(exercise, digest_now).read_text())
-    except (OSError, ValueError):
+    except OSError, ValueError:
         return {}
 
 

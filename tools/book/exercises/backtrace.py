@@ -20,7 +20,7 @@ def library() -> str:
     with exclusive(library_file.with_suffix(".lock")):
         if not library_file.exists():
             temporary = library_file.with_suffix(".tmp")
-            flags = ["-std=c++20", "-O1", "-shared", "-fPIC"]
+            flags = ["-std=c++23", "-O1", "-shared", "-fPIC"]
             if not process.run(["g++", *flags, SOURCE, "-o", temporary], timeout=60).ok:
                 return ""
             temporary.replace(library_file)

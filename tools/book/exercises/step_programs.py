@@ -20,7 +20,7 @@ PROGRAM = "raft"
 NODE = ("protocol.cpp", "main.cpp")  # the sources that connect a reader's raft.cpp to raftcheck
 COMPILE_TIMEOUT = 120  # seconds
 # With the assertions, an index beyond the end of the log stops the node with a message.
-FLAGS = ("-std=c++20", "-D_GLIBCXX_ASSERTIONS")
+FLAGS = ("-std=c++23", "-D_GLIBCXX_ASSERTIONS")
 
 
 def compiler() -> str:

@@ -423,7 +423,7 @@ def _saved_grades(file: Path, now: str, course: Course) -> list[Grade] | None:
                           max_points, part, concern=doubt and Doubt(*doubt))
                 )  # fmt: skip
         return found
-    except (OSError, ValueError, KeyError, TypeError, StopIteration):
+    except OSError, ValueError, KeyError, TypeError, StopIteration:
         return None
 
 

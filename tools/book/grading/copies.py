@@ -245,6 +245,6 @@ def text_of(path: Path) -> str | None:
     try:
         if path.stat().st_size <= MAX_FILE_BYTES:
             return saved.text(path.read_bytes(), path.name)
-    except (Refusal, OSError):
+    except Refusal, OSError:
         pass
     return f"\0{path}"

@@ -345,7 +345,7 @@ def _deadlines(data: dict[str, Any]) -> tuple[datetime, ...]:
 def _zone(file: Path, data: dict[str, Any]) -> ZoneInfo | None:
     try:
         return ZoneInfo(data["zone"]) if "zone" in data else None
-    except (ZoneInfoNotFoundError, ValueError, OSError):
+    except ZoneInfoNotFoundError, ValueError, OSError:
         raise Refusal(
             f"{shown(file)}: `zone` is {data['zone']!r}",
             "use a time zone name such as Europe/Berlin; on Debian, these need the tzdata package",

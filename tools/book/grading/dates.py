@@ -7,10 +7,8 @@ import unicodedata
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
-from importlib import invalidate_caches
-from importlib.util import find_spec
 
-from book.setup import install
+from dateutil import parser
 
 # Offsets in hours. CST, IST and BST are missing because each names several zones.
 ABBREVIATIONS = {"UTC": 0, "GMT": 0, "Z": 0, "CET": 1, "CEST": 2, "EET": 2, "EEST": 3, "JST": 9}
@@ -76,11 +74,6 @@ def _readings(text: str, zone: tzinfo | None) -> set[Moment]:
 def _parse_in_order(
     text: str, zone: tzinfo | None, day_first: bool, year_first: bool
 ) -> Moment | None:
-    if not find_spec("dateutil"):
-        install.ensure("dates")
-        invalidate_caches()
-    from dateutil import parser
-
     def named(name: str | None, offset: int | None) -> tzinfo | None:
         if offset is not None:
             return timezone(timedelta(seconds=offset))
@@ -102,6 +95,6 @@ def _parse_in_order(
         one.utcoffset()
     except KeyError as error:
         raise ValueError(f"has the unknown or ambiguous time zone {error.args[0]}") from None
-    except (ValueError, ArithmeticError):
+    except ValueError, ArithmeticError:
         return None
     return Moment(one, one.hour != other.hour) if one.date() == other.date() else None

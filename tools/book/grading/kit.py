@@ -88,7 +88,7 @@ def write(exercise: Exercise, folder: Path) -> None:
         if request["exercise"]["invariant"]:
             _hash_answer(exercise, request["exercise"], "invariant")
         manifest |= _tree(prepared_paper, given)
-        flags = ["-std=c++20", "-Icode", f"-I{GIVEN}/code"]  # for editors
+        flags = ["-std=c++23", "-Icode", f"-I{GIVEN}/code"]  # for editors
         workspace.write(folder, {"compile_flags.txt": "\n".join(flags) + "\n"})
     workspace.write(given, {MANIFEST: json.dumps(manifest)})
 

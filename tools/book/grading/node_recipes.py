@@ -130,7 +130,7 @@ def _cargo(_: Project, run: Run) -> Start:
 
 def _cpp(project: Project, run: Run) -> Start:
     sources = [f"./{path}" for path in project.named(*CPP) if not is_test(path)]
-    run("g++", "-std=c++20", "-O1", "-I.", *sources, "-o", OUTPUT)
+    run("g++", "-std=c++23", "-O1", "-I.", *sources, "-o", OUTPUT)
     return Start([f"./{OUTPUT}"])
 
 

@@ -10,6 +10,7 @@ from pathlib import Path
 
 from book.common import process
 from book.grading.sandbox import Mount
+from book.setup import prefixes
 
 # For each language, the command that prints its version, and the suffixes of its files.
 LANGUAGES = {
@@ -25,7 +26,7 @@ LANGUAGES = {
 
 @dataclass(frozen=True)
 class Toolchains:
-    """The mounts and environment variables with which Go, Java and Rust find their files."""
+    """The mounts and environment variables with which the toolchains find their files."""
 
     mounts: tuple[Mount, ...]
     settings: tuple[str, ...]
@@ -49,7 +50,9 @@ def find() -> Toolchains:
         homes.append(rust)
         needed += [rust / "bin", rust / "lib"]  # a prefix such as ~/.local also has private files
         settings += ["CARGO_NET_OFFLINE=true", "CARGO_BUILD_JOBS=2"]
-    path = ":".join([*(f"{home}/bin" for home in homes), "/usr/bin", "/usr/local/bin", "/bin"])
+    homes.append(prefixes.PYTHON)
+    needed += [*prefixes.of_python(), *prefixes.of_cmake()]
+    path = ":".join([*(f"{home}/bin" for home in homes), "/usr/local/bin", "/usr/bin", "/bin"])
     mounts = (Mount(it, it) for it in needed if it.is_dir() and not it.is_relative_to("/usr"))
     return Toolchains(tuple(mounts), (*settings, f"PATH={path}"))
 
@@ -60,7 +63,7 @@ def _printed_folder(*command: str) -> Path | None:
 
 
 def versions(files: list[str] | None = None) -> str:
-    """Returns a text such as "Python 3.11.2, no Rust", for the languages of `files` or for all."""
+    """Returns a text such as "Python 3.15.1, no Rust", for the languages of `files` or for all."""
     return ", ".join(
         _version(language)
         for language, (_, suffixes) in LANGUAGES.items()

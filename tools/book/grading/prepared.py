@@ -25,6 +25,7 @@ from book.exercises.build_tree import BuildTree, Recipe
 from book.exercises.model import Edit, Exercise
 from book.grading import symbols
 from book.scenes import scenario_files
+from book.setup import prefixes
 from weave.digests import digest
 from weave.files import write_if_changed
 from weave.locks import exclusive
@@ -189,9 +190,9 @@ def _has_foreign_objects(tree: BuildTree) -> bool:
     name that clone, so Ninja would compile them again for every student."""
     done = process.run(["ninja", "-C", tree.build_dir, "-t", "deps"], timeout=60)
     needed = {Path(line.strip()) for line in done.output.splitlines() if line.startswith(" ")}
+    local = (Path("/usr"), ROOT, *prefixes.of_gcc())
     return any(
-        path.is_absolute() and not (path.is_relative_to("/usr") or path.is_relative_to(ROOT))
-        for path in needed
+        path.is_absolute() and not any(map(path.resolve().is_relative_to, local)) for path in needed
     )
 
 

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from book.common import process
 from book.common.paths import BUILD
+from book.setup import prefixes
 
 # The process limit applies per user, so each sandbox gets its own, otherwise unused user ID.
 FIRST_USER = 1_000_000_000
@@ -95,7 +96,8 @@ class Sandbox:
 
     def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str, has_proc: bool) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network, and sees only its own
-        processes, the system's files and `mounts`."""
+        processes, the system's files, GCC and `mounts`."""
+        mounts = [*(Mount(folder, folder) for folder in prefixes.of_gcc()), *mounts]
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]

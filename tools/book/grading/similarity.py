@@ -82,7 +82,7 @@ def _written(directory: Path) -> list[Path]:
     """Returns the files of an earlier run. Raises a Refusal if the folder has any other file."""
     try:
         listed = set(json.loads((directory / WRITTEN).read_text(encoding="utf-8")))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         require_empty(directory)
         return []
     written = []

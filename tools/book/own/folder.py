@@ -50,7 +50,7 @@ class Folder:
                 texts = json.load(file)
             if isinstance(texts, dict) and all(isinstance(text, str) for text in texts.values()):
                 return texts
-        except (OSError, ValueError, EOFError):
+        except OSError, ValueError, EOFError:
             pass
         return workspace.tree(self.stage.name)
 

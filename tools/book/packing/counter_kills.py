@@ -15,7 +15,6 @@ from collections import Counter
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import TypeVar
 
 from book.cluster import members
 from book.common import polling
@@ -24,7 +23,6 @@ from book.common.refusal import Refusal
 AT_VICTIM, AT_SURVIVOR = 1, 10**9
 BURST = 3  # commands that each process receives at once
 TIMEOUT = 60  # seconds for an election or a reply
-T = TypeVar("T")
 
 
 class Process:
@@ -156,7 +154,7 @@ def _read_value(process: Process, cluster: list[Process]) -> int:
     return _wait("a linearizable read", cluster, attempt)[0]
 
 
-def _wait(description: str, processes: list[Process], condition: Callable[[], T]) -> T:
+def _wait[T](description: str, processes: list[Process], condition: Callable[[], T]) -> T:
     def watch() -> None:
         for process in processes:
             process.require_healthy()

@@ -66,13 +66,14 @@ def tarball(machine: LocalMachine, file: Path, browse: Browse) -> None:
 
 
 def fetch_content(machine: LocalMachine) -> None:
-    machine.install_packages("cmake make g++ git")
+    machine.install_packages("make g++ git")
     book = machine.home / "book"
     for file in sources.files():
         copy = machine.local_path(book) / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file, copy)
     machine.commit_all(book)
+    machine.run("sh", book / "tools/toolchain.sh", "cmake")
     build_dir = _build_host_project(
         machine, "fetched", f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
     )

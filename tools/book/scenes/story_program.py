@@ -129,7 +129,7 @@ def build(
 
     compiler = cmake.quick_compiler() or "g++"
     launcher = ["ccache"] if shutil.which("ccache") else []
-    flags = ["-std=c++20", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
+    flags = ["-std=c++23", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
     flags += ["-ffunction-sections", *(["-g1", "-gdwarf-4"] if with_lines else [])]
     units = [*apart, "stage.cpp", "test.cpp", "story.cpp"]
     for unit in units:

@@ -6,6 +6,8 @@ import threading
 from pathlib import Path
 from typing import Any
 
+from watchdog.observers import Observer
+
 from book.common import sources
 from book.common.paths import ROOT
 
@@ -17,20 +19,18 @@ WRITES = {"created", "deleted", "modified", "moved"}
 
 
 class Edits:
-    """Listens to the operating system's notifications, if python3-watchdog is installed."""
+    """Listens to the operating system's notifications."""
 
     def __init__(self, root: Path = ROOT) -> None:
         self._noticed = threading.Event()
         self.seconds = SECONDS_WITHOUT_NOTIFICATIONS
         try:
-            from watchdog.observers import Observer
-
             observer = Observer()
             observer.schedule(self, str(root))
             for folder in filter(Path.is_dir, (root / name for name in sources.SOURCES)):
                 observer.schedule(self, str(folder), recursive=True)
             observer.start()
-        except (ImportError, OSError):  # OSError: the system's limit of watched folders
+        except OSError:  # the system's limit of watched folders
             return
         self.seconds = SECONDS_WITH_NOTIFICATIONS
 

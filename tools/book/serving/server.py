@@ -75,7 +75,7 @@ class Handler(SimpleHTTPRequestHandler):
                 self._send(200, TYPES[".txt"], Response(words.encode(), ""), body=True)
             else:
                 self._file(body=True)
-        except (BrokenPipeError, ConnectionResetError):
+        except BrokenPipeError, ConnectionResetError:
             self.close_connection = True
 
     def do_HEAD(self) -> None:

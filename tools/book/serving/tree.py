@@ -13,7 +13,7 @@ def progress_text(slug: str) -> str:
     """Returns the progress of the most recently used tree in this chapter, or "" without a tree."""
     try:
         return _words(story.load(), slug)
-    except (Refusal, WeaveError, OSError):
+    except Refusal, WeaveError, OSError:
         return ""
 
 

@@ -5,9 +5,7 @@ unless the package is essential."""
 
 from __future__ import annotations
 
-import importlib.util
 import shutil
-import sys
 from pathlib import Path
 
 from book.common import terminal
@@ -19,11 +17,9 @@ MAX_WARNINGS = 3  # the most warnings to print if they have one cause; beyond th
 
 
 def _met_without_apt(need: Need) -> bool:
-    """Returns whether the need's command, module or header is found without asking dpkg."""
+    """Returns whether the need's command or header is found without asking dpkg."""
     if any(shutil.which(command) for command in need.command.split("|")):
         return True
-    if need.module and sys.prefix != sys.base_prefix:
-        return importlib.util.find_spec(need.module) is not None
     return has_header(need)
 
 
@@ -40,10 +36,6 @@ def missing(group: str) -> list[Need]:
     if absent and apt.has_apt():
         installed = apt.installed([p for need in absent for p in need.packages])
         absent = [need for need in absent if not installed & set(need.packages)]
-    elif not apt.has_apt():
-        absent = [
-            need for need in absent if not (need.module and importlib.util.find_spec(need.module))
-        ]
     return absent
 
 

@@ -12,7 +12,6 @@ class Need:
     use: str  # what it is for
     without: str  # what stops working without it
     command: str = ""  # satisfies the need if it is on the PATH; | separates alternatives
-    module: str = ""  # satisfies the need if Python can import it
     header: str = ""  # satisfies the need if it is in an include directory
     needed: bool = False  # whether the command must stop without it
     why: str = ""  # why this package was chosen, in full sentences
@@ -172,26 +171,6 @@ OPENSSL = (
         needed=True,
     ),
 )
-RECORDER = tuple(
-    _need(
-        f"python3-{module}",
-        "decodes HTTP/2 for `./book kubernetes record`",
-        "no run can be recorded",
-        module=module,
-        needed=True,
-    )
-    for module in ("hpack", "hyperframe")
-)
-GRPC = (
-    _need(
-        "python3-grpcio",
-        "sends the requests of `./book conformance --mixed`",
-        "that command and the checks `differential*` fail",
-        module="grpc",
-        needed=True,
-        why="etcd's JSON gateway cannot carry a string that is not UTF-8.",
-    ),
-)
 SYMBOLS = (
     _need(
         "doxygen",
@@ -232,26 +211,6 @@ GRAPHVIZ = (
         "changed state pictures cannot be drawn",
         command="dot",
         why="The pictures are committed, so readers do not need it.",
-    ),
-)
-PAGES = (
-    _need(
-        "python3-sphinx", "builds the pages", "no page can be built", module="sphinx", needed=True
-    ),
-    _need(
-        "python3-breathe",
-        "imports Doxygen's output into the API reference",
-        "no page can be built",
-        module="breathe",
-        needed=True,
-    ),
-    _need("furo", "the base theme of the site", "no page can be built", module="furo", needed=True),
-    _need(
-        "python3-sphinx-copybutton",
-        "adds a button that copies code without diff markers",
-        "no page can be built",
-        module="sphinx_copybutton",
-        needed=True,
     ),
 )
 BENCH = (
@@ -332,17 +291,7 @@ GETTEXT = (
         needed=True,
     ),
 )
-NPM = (
-    _need(
-        "node-registry-url",
-        "provides the address of the npm registry",
-        IN_PAGE,
-        command="npm",
-        why="Debian's npm depends on more than 300 packages. If npm is missing, the official "
-        "archive is downloaded from the registry to build/npm.",
-    ),
-    _need("ca-certificates", "verifies the registry's TLS certificate", IN_PAGE, command="npm"),
-)
+NPM = (_need("npm", "installs the packages of package-lock.json", IN_PAGE, command="npm"),)
 GTEST_SOURCES = (_need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE),)
 EDITOR = NPM + GTEST_SOURCES
 # The build for the pages reads these packages' files from Debian's paths.
@@ -364,21 +313,12 @@ BROWSER = (
     ),
 )
 CLANG = _need(
-    "clang-16|clang-19",
+    "clang-19",
     "the second compiler, which takes half of g++'s time",
     "tests and grading take longer, and the sanitizers use g++",
-    command="clang++-16|clang++-19",
-    why="Version 19 serves instead if it is already installed, or if the system lacks version 16, "
-    "as Debian 13 does. Only the search for warnings in CI needs both.",
-)
-EVERY_CLANG = tuple(
-    _need(
-        package,
-        "one of the two compilers that readers may have",
-        "the check `warnings` omits that compiler",
-        command=command,
-    )
-    for package, command in zip(CLANG.packages, CLANG.command.split("|"))
+    command="clang++-19",
+    why="Every supported system has this version, so a handout's objects also link in a student's "
+    "container.",
 )
 TEST = (
     _need(
@@ -394,20 +334,6 @@ TEST = (
         "the check `clang-format` is skipped",
         command="clang-format-16",
         why="The version is pinned, because versions format some lines differently.",
-    ),
-    _need("mypy", "type-checks the Python code", "the check `mypy` is skipped", command="mypy"),
-    _need(
-        "python3-pytest",
-        "runs the tools' tests, and provides pytest's types to mypy",
-        "mypy, weave-tests and command-tests fail",
-        module="pytest",
-    ),
-    _need(
-        "python3-lxml",
-        "parses the built pages",
-        "the check `links` fails",
-        module="lxml",
-        needed=True,
     ),
     *BROWSER,
 )
@@ -445,44 +371,28 @@ DEBOOTSTRAP = (
         needed=True,
     ),
 )
-VENV = (
-    _need(
-        "python3-venv",
-        "a virtual environment for packages from PyPI",
-        "the checks `pypi` and `mutants` are skipped, and ./book mutants cannot run",
-        module="ensurepip",
-    ),
-)
 DEEP = (
     *ORACLE,
     *PACKING,
     *GIT,
     *OPENSSL,
-    *RECORDER,
-    *GRPC,
     _need(
         "llvm-19",
         "lists the pure core's external symbols, and names functions in sanitizer reports",
         "the checks `wasm` and `tsan` fail",
         command="llvm-nm-19",
     ),
-    *(
-        _need(
-            packages,
-            "clang's sanitizers and fuzzer",
-            "the sanitizers use g++, and the check `fuzz` is skipped",
-            why="Debian packages these runtimes separately for each version of clang.",
-        )
-        # A system that offers clang 16 may have only clang 19 installed, from ./book read.
-        for packages in ("libclang-rt-16-dev|libclang-rt-19-dev", "libclang-rt-19-dev")
+    _need(
+        "libclang-rt-19-dev",
+        "clang's sanitizers and fuzzer",
+        "the sanitizers use g++, and the check `fuzz` is skipped",
     ),
     _need(
-        "clang-tidy-16",
+        "clang-tidy-19",
         "finds likely bugs",
         "the check `clang-tidy` is skipped",
-        command="clang-tidy-16",
+        command="clang-tidy-19",
     ),
-    *VENV,
     _need(
         "iproute2",
         "creates the networks for partition tests",
@@ -543,21 +453,8 @@ EMULATOR = (
 )
 
 NO_VOLUME = "no PDF and no EPUB can be made"
-PAPER = (
-    _need(
-        "python3-cssselect2",
-        "inlines CSS colours into diagrams",
-        NO_VOLUME,
-        module="cssselect2",
-        needed=True,
-    ),
-    _need(
-        "python3-pikepdf", "reads and merges PDF files", NO_VOLUME, module="pikepdf", needed=True
-    ),
-    _need("fonts-dejavu-core", "glyphs that the book's fonts lack", "a PDF may lack them"),
-)
-PRINTING = (  # the tests have these two already
-    _need("python3-lxml", "parses the built pages", NO_VOLUME, module="lxml", needed=True),
+PAPER = (_need("fonts-dejavu-core", "glyphs that the book's fonts lack", "a PDF may lack them"),)
+PRINTING = (  # the tests have a browser already
     _need(
         "chromium-headless-shell|chromium|chromium-browser",  # the last installs Ubuntu's snap
         "renders pages and covers for print",
@@ -566,9 +463,7 @@ PRINTING = (  # the tests have these two already
         needed=True,
     ),
 )
-BABEL = _need("python3-babel", "reads translations", NO_VOLUME, module="babel", needed=True)
 CHINESE = (
-    BABEL,
     _need("fonts-arphic-gbsn00lp", "a Song face for print", "Chinese text uses a fallback font"),
     _need("fonts-wqy-microhei", "a Hei face for print", "Chinese headings use a fallback font"),
 )
@@ -576,15 +471,6 @@ PRINT_VALIDATORS = (
     _need("epubcheck", "validates EPUB files", "the check `paper` is skipped"),
     _need("default-jre-headless", "runs epubcheck", "the check `paper` is skipped", command="java"),
     _need("poppler-utils", "reads a PDF", "the check `paper` is skipped", command="pdftotext"),
-)
-DATES = (
-    _need(
-        "python3-dateutil",
-        "parses the dates in a teacher's files",
-        "only ISO 8601 dates can be read",
-        module="dateutil",
-        needed=True,
-    ),
 )
 JAVA = (
     _need(
@@ -627,18 +513,10 @@ def _only(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
     return tuple(need for need in needs if need.name in names)
 
 
-WATCH = (
-    _need(
-        "python3-watchdog",
-        "reports saved files to `./book read`",
-        "the server polls the files, which uses more CPU time",
-        module="watchdog",
-    ),
-)
-TEXT = UNIFDEF + SYMBOLS + PAGES + NODE  # all that the chapters and docs are built with
+TEXT = UNIFDEF + SYMBOLS + NODE  # all that the chapters and docs are built with
 STAGES = COMPILE + HTTP + STORE + GTEST + BENCH
-CHECKED = STAGES + SYMBOLS + PAGES + WATCH + WASM + NODE + NPM + TEST
-LIGHT = _without(DEEP, "clang-tidy-16", "firefox-esr")
+CHECKED = STAGES + SYMBOLS + WASM + NODE + NPM + TEST
+LIGHT = _without(DEEP, "clang-tidy-19", "firefox-esr")
 TOOLS = CHECKED + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + LIGHT
 GROUPS: dict[str, tuple[Need, ...]] = {
     "stage": COMPILE + HTTP + STORE + GTEST,
@@ -647,24 +525,21 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "cluster": CLUSTER + CURL,
     "cluster-etcd": CLUSTER + ETCDCTL,
     "shell": CLUSTER + CURL + ETCDCTL,
-    "differential": CLUSTER + GRPC,
     "kubernetes": CLUSTER + OPENSSL,
-    "kubernetes-record": CLUSTER + OPENSSL + RECORDER,
     "exercise": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE,
-    "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + PAGES + NODE + FAST_COMPILE + CROSS,
+    "handout": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + FAST_COMPILE + CROSS,
     "own": COMPILE + HTTP + STORE + GTEST + NODE + GIT,
-    "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + FAST_COMPILE + DATES,
+    "grade": COMPILE + HTTP + STORE + SYMBOLS + GTEST + NODE + SANDBOX + FAST_COMPILE,
     "project": _without(COMPILE, "unifdef") + JSON + SANDBOX,
     "project-class": COMPILE + JSON + SANDBOX + PROJECT_LANGUAGES,
-    "dates": DATES,
     "prompt": UNIFDEF
     + SYMBOLS
     + NODE
     + JSON
     + EDITOR
     + _only(WASM, "clang-19", "lld-19", "binaryen"),
-    "text": TEXT + WATCH,
-    "read": TEXT + WATCH + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
+    "text": TEXT,
+    "read": TEXT + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,
     "paper": NODE + PAPER + PRINTING,
     "paper-zh": NODE + PAPER + PRINTING + CHINESE,
@@ -676,29 +551,26 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     # The groups of the checks. A stored result is valid for the versions of its check's group.
     "none": (),
     "excerpts": UNIFDEF + SYMBOLS,
-    "catalogues": (replace(BABEL, without="translations can't be checked"),),
-    "site": TEXT + NPM + _only(TEST, "python3-lxml"),
+    "site": TEXT + NPM,
     "core": _without(COMPILE + GTEST, "make", "liblmdb-dev") + FAST_COMPILE,
     "stages": STAGES + SYMBOLS + FAST_COMPILE,
-    "warnings": STAGES + SYMBOLS + FAST_COMPILE + EVERY_CLANG,
     "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL + ETCDCTL,
-    "test": _without(CHECKED, "clang-format-16", "mypy", "python3-pytest"),
+    "test": _without(CHECKED, "clang-format-16"),
     "lint": NODE + NPM,
     "clang-format": _only(TEST, "clang-format-16"),
-    "mypy": _only(TEST, "mypy", "python3-pytest"),
     "readme": DEBOOTSTRAP + GIT,
     "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
-    "tool-tests": TOOLS + CURL + PAPER + DATES,
-    "grading": TOOLS + DATES + CROSS,
-    "project-grading": TOOLS + DATES + PROJECT_LANGUAGES,
+    "tool-tests": TOOLS + CURL + PAPER,
+    "grading": TOOLS + CROSS,
+    "project-grading": TOOLS + PROJECT_LANGUAGES,
     # Installed in advance, because an upgraded C library would break the builds of other checks.
-    "commands": TOOLS + DATES + CROSS + CURL + ETCDCTL + GDB + PAPER + PEER + JAVA + MAVEN,
-    "arm64": STAGES + SYMBOLS + PAGES + NODE + FAST_COMPILE + CROSS + EMULATOR,
+    "commands": TOOLS + CROSS + CURL + ETCDCTL + GDB + PAPER + PEER + JAVA + MAVEN,
+    "arm64": STAGES + SYMBOLS + NODE + FAST_COMPILE + CROSS + EMULATOR,
     "traces": STAGES + FAST_COMPILE + JAVA + MAVEN,
-    "mutants": STAGES + FAST_COMPILE + SANDBOX + VENV,
+    "mutants": STAGES + FAST_COMPILE + SANDBOX,
     "tidy": TOOLS + _without(DEEP, "firefox-esr"),
-    "firefox": TOOLS + _without(DEEP, "clang-tidy-16"),
+    "firefox": TOOLS + _without(DEEP, "clang-tidy-19"),
     "webkit": TOOLS + WEBKIT,
     "deep": CHECKED
     + CURL

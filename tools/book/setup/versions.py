@@ -10,6 +10,7 @@ from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 
+from book.common.paths import ROOT
 from book.setup import apt
 from book.setup.needs import GROUPS
 from weave.digests import digest
@@ -26,8 +27,12 @@ def digest_of(group: str) -> str:
     packages = [package for need in needs for package in need.packages]
     commands = [command for need in needs for command in need.command.split("|") if command]
     listed = _listed() if apt.has_apt() else ""
+    requirements = (ROOT / "requirements.txt").read_text(encoding="utf-8")
     return digest(
-        sys.version, *installed(listed, packages), *_programs([*commands, *EXTRA_PROGRAMS])
+        sys.version,
+        requirements,
+        *installed(listed, packages),
+        *_programs([*commands, *EXTRA_PROGRAMS]),
     )
 
 

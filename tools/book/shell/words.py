@@ -12,7 +12,7 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from http.client import HTTPException
 from pathlib import Path
-from typing import Any, TypeVar
+from typing import Any
 from urllib.error import HTTPError
 
 from book.cluster import members, stock_etcd
@@ -23,7 +23,6 @@ from book.own.confined import ConfinedMember
 MAX_SECONDS = 30.0
 IS_LEADER = "\netcd_server_is_leader 1\n"
 NO_CAMPAIGN = ("--election-timeout=50000", "--initial-election-tick-advance=false")
-T = TypeVar("T")
 
 
 class Cluster:
@@ -177,7 +176,7 @@ def _await_start(member: ConfinedMember) -> None:
         raise Refusal(members.exit_message(member))
 
 
-def _wait(condition: Callable[[], T], failure: str) -> T:
+def _wait[T](condition: Callable[[], T], failure: str) -> T:
     try:
         return polling.until(condition, "", MAX_SECONDS, interval=0.1)
     except Refusal:

@@ -68,7 +68,6 @@ def sphinx(
     out: Path,
     doctrees: Path,
     *,
-    python: str = sys.executable,
     strict: bool = False,
     fresh: bool = False,
     on_line: Callable[[str], None] | None = None,
@@ -82,7 +81,7 @@ def sphinx(
     """Runs Sphinx on the book, or on the pages for the students of a `course`. A `background` run
     has the lowest CPU priority."""
     command = list(LOWEST_PRIORITY) if background else []
-    command += [python, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", jobs]
+    command += [sys.executable, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", jobs]
     command += ["-W", "--keep-going"] if strict else []
     command += ["-E"] if fresh else []
     env = {"PYTHONPATH": str(root / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
@@ -121,7 +120,7 @@ def stamp() -> Stamp:
     """Returns what build/site holds now."""
     try:
         found = Stamp(**json.loads(STAMP.read_text(encoding="utf-8")))
-    except (OSError, ValueError, TypeError):
+    except OSError, ValueError, TypeError:
         return Stamp()
     return found if (SITE / "index.html").exists() else Stamp()
 

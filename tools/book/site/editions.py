@@ -36,9 +36,8 @@ def _sphinx(
     out: Path,
     doctrees: Path,
     *arguments: str,
-    python: str = sys.executable,
 ) -> process.Done:
-    command = [python, "-m", "sphinx", "-b", builder, "-d", str(doctrees), "-j", "auto"]
+    command = [sys.executable, "-m", "sphinx", "-b", builder, "-d", str(doctrees), "-j", "auto"]
     env = {"PYTHONPATH": str(ROOT / "tools"), "PYTHONDONTWRITEBYTECODE": "1", "NO_COLOR": "1"}
     env |= {"BOOK_LANGUAGE": edition.language, "BOOK_COURSE": ""}
     return process.run([*command, *arguments, edition.root, out], cwd=ROOT, env=env, timeout=1200)
@@ -52,14 +51,12 @@ def _warnings(done: process.Done) -> list[str]:
     return found
 
 
-def build(
-    edition: Edition, site: Path, doctrees: Path, fresh: bool = True, python: str = sys.executable
-) -> list[str]:
+def build(edition: Edition, site: Path, doctrees: Path, fresh: bool = True) -> list[str]:
     """Adds an edition to a built English site. Returns Sphinx's warnings."""
     out = site / edition.folder
     if fresh:
         shutil.rmtree(out, ignore_errors=True)
-    found = _warnings(_sphinx(edition, "html", out, doctrees, *["-E"] * fresh, python=python))
+    found = _warnings(_sphinx(edition, "html", out, doctrees, *["-E"] * fresh))
     switch.link_english(site, edition, exists=True)
     return found
 

@@ -88,7 +88,7 @@ def read(path: Path) -> list[Entry]:
 
 
 def parse(text: str, name: str) -> list[Entry]:
-    from babel.messages.pofile import PoFileError, read_po  # which comes with Sphinx
+    from babel.messages.pofile import PoFileError, read_po
 
     count = _well_formed(text, name)
     try:

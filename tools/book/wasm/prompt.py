@@ -51,7 +51,7 @@ EMPTY_HEADERS = (
 )
 # The libraries have no exceptions, so a `catch` in the server compiles but never runs.
 COMPILE = (
-    *("--target=wasm32-wasip1", "-std=c++20", "-O1", "-w", "-nostdinc", "-Icode"),
+    *("--target=wasm32-wasip1", "-std=c++23", "-O1", "-w", "-nostdinc", "-Icode"),
     *("-fignore-exceptions", "-U__cpp_exceptions", "-DJSON_NOEXCEPTION"),
     *("-Xclang", "-disable-llvm-verifier", "-DRAFT_CHECK_INVARIANTS=true"),
     *("-D_WASI_EMULATED_SIGNAL", "-D_LIBCPP_HARDENING_MODE=_LIBCPP_HARDENING_MODE_FAST"),

@@ -114,7 +114,7 @@ def _marks(practice: Path, file: Path) -> dict[str, ProgressData]:
     try:
         marks = json.loads(path.read_text(encoding="utf-8-sig"))["exercises"]
         return {name: entry for name, entry in marks.items() if isinstance(entry, dict)}
-    except (ValueError, KeyError, TypeError, AttributeError, OSError):
+    except ValueError, KeyError, TypeError, AttributeError, OSError:
         raise Refusal(
             f"{MARKS} in {shown(file)} is not a valid progress file", "remove it from the zip file"
         ) from None

@@ -107,10 +107,11 @@ def _imports(name: str, path: Path, known: Iterable[str]) -> Iterator[tuple[str,
     """Yields each import with its line. `from a import b` imports `a`, unless `a.b` is a module."""
     package = name if path.name == "__init__.py" else name.rpartition(".")[0]
     for node in ast.walk(ast.parse(path.read_text(encoding="utf-8"), str(path))):
-        found: list[str] = []
+        if not isinstance(node, ast.Import | ast.ImportFrom):
+            continue
         if isinstance(node, ast.Import):
             found = [alias.name for alias in node.names]
-        elif isinstance(node, ast.ImportFrom):
+        else:
             above = package.split(".")[: len(package.split(".")) - node.level + 1]
             base = ".".join((above if node.level else []) + ([node.module] if node.module else []))
             inner = [f"{base}.{alias.name}" for alias in node.names]

@@ -31,6 +31,6 @@ def _listed_in(file: Path, slugs: list[str]) -> str:
     folder's chapter, so that loading that chapter reports the error."""
     try:
         named = tomllib.loads(file.read_text(encoding="utf-8")).get("chapter")
-    except (tomllib.TOMLDecodeError, UnicodeDecodeError):
+    except tomllib.TOMLDecodeError, UnicodeDecodeError:
         named = None
     return str(named) if named in slugs else file.parent.parent.name

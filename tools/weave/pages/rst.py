@@ -27,7 +27,7 @@ try:
     from docutils.parsers.rst import directives, roles
 except ImportError:
     raise WeaveError(
-        "docutils", None, "the package is not installed", "apt-get install python3-docutils"
+        "docutils", None, "the package is not installed", "pip install -r requirements.txt"
     ) from None
 
 # Directives whose content is no markup, or has a grammar of its own.

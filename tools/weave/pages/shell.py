@@ -69,7 +69,7 @@ def launch_of(block: Directive) -> Launch:
         known, unknown = parser.parse_known_args(ours.split())
         if block.argument.startswith(LAUNCHER) and not unknown:
             return Launch(**vars(known), flags=tuple(shlex.split(flags)))
-    except (ArgumentError, ValueError):
+    except ArgumentError, ValueError:
         pass
     usage = f"write {LAUNCHER} [CHAPTER] [--members N] [--join-etcd] [-- FLAGS]"
     raise WeaveError(block.file, block.line, "the session has no valid launcher", usage)

@@ -55,7 +55,7 @@ def _record(root: Path, slug: str, kind: str, name: str) -> dict[str, Any]:
     file, remedy = f"{FOLDER}/{slug}.json", REWRITE.format(slug=slug)
     try:
         records = json.loads(recording_path(root, slug).read_text(encoding="utf-8"))[kind]
-    except (OSError, ValueError, KeyError):
+    except OSError, ValueError, KeyError:
         raise WeaveError(file, None, "the recording is missing or damaged", remedy) from None
     if name not in records:
         problem = f"the example records no {kind} named {name}"

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import difflib
+from collections.abc import Sequence
 from dataclasses import dataclass
 
 KEPT, ADDED, REMOVED, ELIDED = " ", "+", "-", "~"
@@ -34,7 +35,7 @@ def rows(before: str, after: str) -> list[Row]:
     return _merge(old, new, drop, keep)
 
 
-def _flags(opcodes: list[tuple[str, int, int, int, int]], size: int) -> list[str]:
+def _flags(opcodes: Sequence[tuple[str, int, int, int, int]], size: int) -> list[str]:
     flags = ["insert"] * size
     for tag, _, _, j1, j2 in opcodes:
         flags[j1:j2] = [tag] * (j2 - j1)

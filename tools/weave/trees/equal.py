@@ -21,7 +21,7 @@ def _preprocess(text: str, prefix: str) -> list[str]:
     text = prefix + INCLUDE.sub(r"@\1", text)
     try:
         done = subprocess.run(
-            ["g++", "-x", "c++", "-std=c++20", "-E", "-P", "-w", "-"],
+            ["g++", "-x", "c++", "-std=c++23", "-E", "-P", "-w", "-"],
             input=text,
             text=True,
             capture_output=True,

@@ -124,7 +124,7 @@ def _load(entry: Path) -> bool:
     if entry not in _loaded:
         try:
             _loaded[entry] = [Symbol(*row) for row in disk_cache.read(entry)]
-        except (KeyError, TypeError):
+        except KeyError, TypeError:
             return False
     return True
 

@@ -7,7 +7,6 @@ from book.checks import (
     compiler,
     complete_site,
     executed,
-    insertion,
     listings,
     live_reading,
     pages,
@@ -15,7 +14,6 @@ from book.checks import (
     player,
     prompt,
     prompt_shell,
-    pypi,
     python_tests,
     readme,
     verdicts,
@@ -138,19 +136,6 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
 def of_pages() -> list[Check]:
     return [
         long_check(
-            "pypi",
-            "current Sphinx, Breathe and Furo can be installed from PyPI",
-            pypi.check,
-            ("tools/book", "requirements.txt"),
-        ),
-        long_check(
-            "insertion",
-            "all pages build without a warning with PyPI's Sphinx",
-            insertion.check,
-            BOOK,
-            needs=("pypi",),
-        ),
-        long_check(
             "pages",
             "every page in Chromium: light, dark, narrow, by keyboard, without scripts",
             pages.pages,
@@ -178,7 +163,7 @@ def of_pages() -> list[Check]:
             chinese.catalogues,
             ("locale", "tools/book/translation", *WEAVE),
             depth=Depth.DEEP,
-            tools="catalogues",
+            tools="none",
         ),
         long_check(
             "complete-site",
@@ -215,7 +200,6 @@ def of_pages() -> list[Check]:
             chinese.check,
             (*BOOK, "locale"),
             needs=("pages",),
-            after=("pypi",),
         ),
         long_check(
             "firefox",

@@ -3,4 +3,5 @@
 # tests, and runs them on the solutions.
 set -eu
 cd "$(dirname "$0")/book"
+sh tools/toolchain.sh python cmake
 sh ./book autograder --prepare

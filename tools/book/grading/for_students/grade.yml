@@ -14,6 +14,7 @@ jobs:
         with: { path: handed-in/sheet }
       - uses: actions/checkout@v6
         with: { repository: "@BOOK@", ref: "@COMMIT@", path: book }
+      - run: sh book/tools/toolchain.sh python cmake
       - uses: actions/cache@v5
         with:
           path: book/build

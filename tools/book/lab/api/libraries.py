@@ -17,7 +17,6 @@ from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.lab.api.running import planned, running
 from book.lab.conformance import peers
-from book.setup import npm
 
 SOURCES = peers.GO / "libraries"
 BUILD_DIR = BUILD / "conformance" / "libraries"
@@ -56,7 +55,7 @@ def _python(script: str) -> TestProgram:
 
 def _node() -> TestProgram:
     try:
-        install: list[str | Path] = [*npm.command(), "install", "--ignore-scripts", "--no-audit"]
+        install: list[str | Path] = ["npm", "install", "--ignore-scripts", "--no-audit"]
     except Refusal as refusal:
         raise peers.Absent(str(refusal)) from None
     _fetch(SOURCES / "package.json", install)

@@ -18,7 +18,6 @@ from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
-from typing import TypeVar
 
 from book.cluster import members
 from book.cluster.members import Member
@@ -29,7 +28,6 @@ from book.lab.cluster import invariants
 from book.lab.cluster.gateway import Failed, Gateway, Json, encode
 from book.lab.cluster.pki import Authority
 
-T = TypeVar("T")
 TIMEOUT_SECONDS = 120.0  # for one step; with TLS, a member starts slowly on a busy machine
 LOGS = BUILD / "mixed"
 SNAPSHOT_COUNT, CATCH_UP = "50", "10"  # entries; so few that every newcomer needs a snapshot
@@ -66,7 +64,7 @@ class Program:
         return ["env", "ETCD_VERIFY=all", self.path, *flags]
 
 
-def retry(description: str, attempt: Callable[[], T], timeout: float = TIMEOUT_SECONDS) -> T:
+def retry[T](description: str, attempt: Callable[[], T], timeout: float = TIMEOUT_SECONDS) -> T:
     """Repeats `attempt` until it does not raise Failed. `description` completes "could not ..."."""
     end = time.monotonic() + timeout
     while True:

@@ -43,7 +43,7 @@ class Reply:
 class Client:
     def __init__(self, url: str, passwords: dict[str, str]) -> None:
         """Connects to `url`. The caller keeps `passwords`, which is indexed by user, up to date."""
-        import grpc  # installed only when the command runs
+        import grpc
 
         self._channel = grpc.insecure_channel(urlsplit(url).netloc, OPTIONS)
         self._passwords = passwords

@@ -54,7 +54,7 @@ GROUPS: dict[str, dict[str, float]] = {
     "keys": {"Put": 14, "DeleteRange": 7, "Range": 3},
     "transactions": {"Txn": 30},
     "maintenance": {"Compact": 2, "HashKV": 0.3, "Status": 0.2, "Defragment": 0.1},
-    "leases": {"LeaseGrant": 4, "LeaseRevoke": 3}
+    "leases": {"LeaseGrant": 4.0, "LeaseRevoke": 3.0}
     | dict.fromkeys(("LeaseKeepAlive", "LeaseTimeToLive", "LeaseLeases"), 0.5),
     "alarms": {"Alarm": 4},
     "users": dict.fromkeys(protocol.SERVICES["etcdserverpb.Auth"], 0.5)

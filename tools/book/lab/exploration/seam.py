@@ -21,7 +21,7 @@ SEAM = "csp/machine.hpp"
 SOURCES = ("csp/select.cpp", "csp/context.cpp", "node/node.cpp")
 ALIAS = re.compile(r"^using (\w+) = (std::[\w:]+)(?:<T>)?;", re.MULTILINE)
 CALLS = {r"\byield\(\)": "std::this_thread::yield()", r"\blooks\((\w+)\)": r"\1"}
-COMPILE = ("g++", "-std=c++20", "-O2", "-DRAFT_CHECK_INVARIANTS=false", "-I", ".", "-S", "-o", "-")
+COMPILE = ("g++", "-std=c++23", "-O2", "-DRAFT_CHECK_INVARIANTS=false", "-I", ".", "-S", "-o", "-")
 
 
 def costs() -> list[str]:

@@ -47,7 +47,7 @@ def run(directory: Directory, port: int | None, program: Path | None) -> None:
 def record(program: Path | None, save: bool) -> None:
     _check_program(program)
     found = binaries.ensure()
-    install.ensure("kubernetes-record")
+    install.ensure("kubernetes")
     # Imported late, because these modules need the packages that were just installed.
     from book.lab.kubernetes import recorded_run, tables
 

@@ -26,7 +26,7 @@ class Tap:
     """Decodes both directions of one HTTP/2 connection, and appends its messages to `log`."""
 
     def __init__(self, connection: int, log: list[Message]) -> None:
-        from hpack import Decoder  # installed only when the command runs
+        from hpack import Decoder
 
         self._connection, self._log = connection, log
         self._methods: dict[int, str] = {}

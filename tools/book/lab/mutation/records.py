@@ -58,7 +58,7 @@ def _parse(path: Path) -> Record:
             if result := entry.get("verdict"):
                 record.verdicts[name] = Verdict(**result | {"flaky": tuple(result["flaky"])})
                 record.inputs[name] = entry["inputs"]
-    except (ValueError, KeyError, TypeError, AttributeError):
+    except ValueError, KeyError, TypeError, AttributeError:
         raise Refusal(f"{shown(path)} is damaged", "restore the file, or delete it") from None
     return record
 

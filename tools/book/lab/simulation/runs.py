@@ -147,7 +147,7 @@ def add_up(file: Path) -> None:
         for line in file.read_text("utf-8").splitlines():
             if line.startswith("{"):
                 totals.add(Totals.read(line))
-    except (ValueError, TypeError):
+    except ValueError, TypeError:
         raise Refusal(
             f"{file} contains a line that is not a valid total",
             "generate the lines with ./book simulate SEEDS --json",

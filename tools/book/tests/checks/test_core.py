@@ -49,7 +49,7 @@ def installed(monkeypatch):
 def test_core_installs_only_the_compilers_and_the_test_framework(installed, monkeypatch):
     monkeypatch.setenv(checkouts.MODE, "off")
     command._install(selection.runnable(registry.checks(), ["core"]))
-    tools = {"g++", "clang-16", "ccache", "cmake", "ninja-build", "unifdef"}
+    tools = {"g++", "clang-19", "ccache", "cmake", "ninja-build", "unifdef"}
     assert installed == tools | {"libgtest-dev", "libgmock-dev"}
 
 
@@ -60,30 +60,14 @@ def test_core_installs_only_the_compilers_and_the_test_framework(installed, monk
         ("syllabi", set()),
         ("lint", {"unifdef", "doxygen"}),
         ("coverage", {"unifdef", "doxygen"}),
-        ("catalogues", {"python3-babel"}),
+        ("catalogues", set()),
         ("clang-format", {"clang-format-16"}),
-        ("mypy", {"mypy", "python3-pytest"}),
+        ("mypy", set()),
     ],
 )
 def test_a_check_of_text_installs_only_what_it_uses(installed, name, packages):
     command._install(selection.runnable(registry.checks(), [name]))
     assert installed == packages
-
-
-def test_warnings_installs_each_clang_although_the_other_is_there(monkeypatch):
-    monkeypatch.setattr(install.apt, "has_apt", lambda: True)
-    monkeypatch.setattr(install, "_met_without_apt", lambda need: False)
-    monkeypatch.setattr(command.npm, "install", lambda _: None)
-    present = set()
-    monkeypatch.setattr(install.apt, "installed", lambda _: present)
-    monkeypatch.setattr(
-        install, "ensure", lambda g: present.update(n.name for n in install.missing(g))
-    )
-    checks = registry.checks()
-    install.ensure("read")
-    for depth, has_both in ((Depth.TEST, False), (Depth.DEEP, True)):
-        command._install(selection.runnable(checks, selection.for_depth(checks, depth).reasons))
-        assert present.issuperset(needs.CLANG.packages) == has_both
 
 
 def test_core_does_not_run_without_required_scripts(installed, tmp_path, monkeypatch):

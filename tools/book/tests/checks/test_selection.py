@@ -23,7 +23,7 @@ OTHERS = """lint clang-format ruff mypy eslint prettier prose coverage outputs e
 links glance equal weave-tests command-tests installed site-tests grading own clang-tidy
 every-source optimised asan fuzz tsan exploration simulation power-cuts cluster outages update seat
 hashkv api api-clients api-faults conformance etcd-files etcd-peers etcd-names wasm player verdicts
-compiler compiled breaks exam incidents pypi insertion pages catalogues chinese firefox paper"""
+compiler compiled breaks exam incidents pages catalogues chinese firefox paper"""
 
 
 def named(*names):
@@ -110,5 +110,5 @@ def test_linters_and_firefox_are_installed_only_for_runs_that_use_them():
     def packages(depth):
         return {need.name for c in CHECKS if c.depth is depth for need in GROUPS[c.tools]}
 
-    assert not {"mypy", "clang-format-16"} & packages(Depth.TEST)
-    assert not {"firefox-esr", "clang-tidy-16", "epubcheck"} & packages(Depth.DEEP)
+    assert "clang-format-16" not in packages(Depth.TEST)
+    assert not {"firefox-esr", "clang-tidy-19", "epubcheck"} & packages(Depth.DEEP)

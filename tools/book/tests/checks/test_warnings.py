@@ -21,10 +21,10 @@ set(CMAKE_EXPORT_COMPILE_COMMANDS ON)
 add_compile_options($<$<BOOL:${BOOK_WERROR}>:-Werror>)
 add_subdirectory(code)
 """
-WARNING = "#if __clang_major__ == {}\n#warning planted\n#endif\n"
+WARNING = "#ifdef {}\n#warning planted\n#endif\n"
 
 pytestmark = pytest.mark.skipif(
-    not all(map(shutil.which, (*cmake.QUICK, "ccache"))), reason="needs ccache and both clangs"
+    not all(map(shutil.which, (cmake.QUICK, "ccache"))), reason="needs ccache and clang"
 )
 
 
@@ -43,21 +43,23 @@ def source(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Path:
     return tree / "code" / "a.cpp"
 
 
-@pytest.mark.parametrize(("version", "passes"), [(16, False), (19, False), (99, True)])
-def test_a_warning_of_either_clang_fails_only_the_check_warnings(
-    source: Path, version: int, passes: bool
+@pytest.mark.parametrize(
+    ("macro", "passes"), [("__clang__", False), ("__GCC_IEC_559", False), ("UNDEFINED", True)]
+)
+def test_a_warning_of_either_compiler_fails_only_the_check_warnings(
+    source: Path, macro: str, passes: bool
 ) -> None:
-    source.write_text(WARNING.format(version))
+    source.write_text(WARNING.format(macro))
     assert code.last_build(Context()).ok
     for _ in range(2):
         outcome = code.warnings((LAST,), Context())
-        assert (outcome.ok, "warning: planted" not in outcome.log) == (passes, passes)
+        assert (outcome.ok, "planted" not in outcome.log) == (passes, passes)
 
 
 def test_the_warnings_of_a_build_come_from_the_cache(
     source: Path, tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    source.write_text(WARNING.format(16))
+    source.write_text(WARNING.format("__clang__"))
     assert code.last_build(Context()).ok
     monkeypatch.setenv("CCACHE_STATSLOG", str(tmp_path / "lookups"))
     monkeypatch.setattr(code, "_last_stage_parsed_by", lambda _: Outcome())
@@ -66,7 +68,7 @@ def test_the_warnings_of_a_build_come_from_the_cache(
 
 
 def test_a_strict_build_keeps_failing_on_a_cached_warning(source: Path) -> None:
-    source.write_text(WARNING.format(16))
+    source.write_text(WARNING.format("__clang__"))
     tree = source.parents[1]
     assert not code._built(tree, tree / "lenient", strict=False)
     for _ in range(2):
@@ -96,7 +98,7 @@ def test_clang_19_accepts_stable_sort(tmp_path: Path) -> None:
 
 @pytest.mark.parametrize(
     ("with_runtime", "expected"),
-    [({"clang++-16", "clang++-19"}, "clang++-16"), ({"clang++-19"}, "clang++-19"), (set(), "g++")],
+    [({"clang++-19"}, "clang++-19"), (set(), "g++")],
 )
 def test_sanitizers_use_a_compiler_whose_runtime_is_installed(
     source: Path, monkeypatch: pytest.MonkeyPatch, with_runtime: set[str], expected: str

@@ -56,7 +56,7 @@ def alive(stat, group):
     """Whether the process belongs to the group and is not a zombie."""
     try:
         state, _, process_group = stat.read_text().rpartition(")")[2].split()[:3]
-    except (FileNotFoundError, ProcessLookupError):
+    except FileNotFoundError, ProcessLookupError:
         return False
     return int(process_group) == group and state != "Z"
 

@@ -116,8 +116,8 @@ def test_the_cluster_programs_and_the_page_skip_unused_modules(tmp_path: Path) -
 @pytest.mark.parametrize(
     ("compiler", "kind", "installed", "flags"),
     [
-        ("clang++-16", "Debug", {"ld.lld-19", "ld.gold"}, "--ld-path=/bin/ld.lld-19"),
-        ("clang++-16", "Debug", {"ld.gold"}, "-fuse-ld=gold"),
+        ("clang++-19", "Debug", {"ld.lld-19", "ld.gold"}, "--ld-path=/bin/ld.lld-19"),
+        ("clang++-19", "Debug", {"ld.gold"}, "-fuse-ld=gold"),
         ("clang++-20", "Release", {"ld.lld-19", "ld.gold"}, "-fuse-ld=gold"),
         ("", "Release", {"ld.lld-19", "ld.gold"}, "-fuse-ld=gold"),
         ("g++", "Debug", {"ld.lld-19"}, None),

@@ -35,7 +35,7 @@ TEST(Modest, ThreadsAndMaps) {
 def program(tmp_path_factory: pytest.TempPathFactory) -> Path:
     folder = tmp_path_factory.mktemp("memory")
     (folder / "a.cpp").write_text(SOURCE, encoding="utf-8")
-    flags = ["-std=c++20", f"-DLIMIT={memory.MAX_TEST_BYTES}", "-lgtest_main", "-lgtest"]
+    flags = ["-std=c++23", f"-DLIMIT={memory.MAX_TEST_BYTES}", "-lgtest_main", "-lgtest"]
     done = process.run(["g++", "a.cpp", *flags], cwd=folder)
     assert done.ok, done.output
     return folder / "a.out"

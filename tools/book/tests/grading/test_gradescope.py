@@ -27,7 +27,7 @@ points = 2
 id = "{FILL}"
 points = 6
 """
-SYSTEM = ("usr", "bin", "sbin", "lib", "lib64", "etc", "var")
+SYSTEM = ("usr", "bin", "sbin", "lib", "lib64", "etc", "opt", "var")
 # The capabilities that root has in Docker. They are not enough for bubblewrap.
 CAPABILITIES = ("CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "SETGID", "SETUID", "SETPCAP")
 

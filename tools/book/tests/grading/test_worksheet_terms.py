@@ -103,7 +103,7 @@ class Sheet:
     moodle: Moodle
     now: datetime
     is_copied: bool = False  # the old download was unpacked again, which hides its age
-    earlier: list["Sheet"] = field(default_factory=list)
+    earlier: list[Sheet] = field(default_factory=list)
 
     def days_late(self, student: Student) -> int:
         """A late day ends when the local clock shows the deadline's time of day again."""

@@ -150,7 +150,7 @@ def test_googletest_prints_the_nodes_types_by_name(own, tmp_path):
     )
     code = own.path / "code"
     sources = ["print.cpp", code / "base/check.cpp"]
-    flags = ["-std=c++20", f"-I{code}", "-include", own.path / stubbing.STUB_HEADER]
+    flags = ["-std=c++23", f"-I{code}", "-include", own.path / stubbing.STUB_HEADER]
     subprocess.run(["g++", *flags, *sources, "-lgtest", "-o", "print"], cwd=tmp_path, check=True)
     assert subprocess.check_output([tmp_path / "print"], text=True) == (
         "(SoftState{lead 1, StateLeader}, 9, HardState{term 5, vote 2, commit 1}, "

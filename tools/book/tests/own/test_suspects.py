@@ -50,7 +50,7 @@ FOUND = "    The test passes with the book's {} in place of yours.\n"
 @pytest.fixture
 def mirror(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> run_tests.Mirror:
     def build(directory: Path, *_: object, **__: object) -> process.Done:
-        command = ["g++", "-std=c++20", "-include", stubbing.STUB_HEADER, PATH]
+        command = ["g++", "-std=c++23", "-include", stubbing.STUB_HEADER, PATH]
         return process.run(command, cwd=directory.parent)
 
     own = Folder(tmp_path / "own", story.load().stage("TRANSFER"))

@@ -61,7 +61,7 @@ def test_a_starter_fails_its_first_milestone_and_its_glue_works(raftcheck, tmp_p
     assert test in (folder / "README.md").read_text()
     del raftcheck.environment["PYTHONPATH"]
     # Optimising nlohmann-json would take most of this test's time.
-    raftcheck.environment["MAKEFLAGS"] = "CXXFLAGS=-std=c++20"
+    raftcheck.environment["MAKEFLAGS"] = "CXXFLAGS=-std=c++23"
     failed = raftcheck.shell(test, folder)
     assert failed.returncode == 1 and "Watch:" in failed.stdout, failed
 

@@ -2,13 +2,10 @@
 
 import sys
 
-import pytest
-
 from book.serving import edits
 
 
 def test_an_edit_in_a_subfolder_ends_the_wait_and_reading_does_not(tmp_path):
-    pytest.importorskip("watchdog")
     page = tmp_path / "docs" / "reference" / "a.rst"
     page.parent.mkdir(parents=True)
     page.write_text("old")

@@ -2,7 +2,6 @@
 
 import os
 import signal
-import socket
 import subprocess
 import sys
 import time
@@ -11,7 +10,6 @@ import pytest
 
 from book.cli import node, teachers
 from book.common import polling, process
-from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.lab.exploration import runs
 from book.setup import apt, install, needs, npm
@@ -31,15 +29,15 @@ def test_every_group_says_what_each_package_is_for():
         assert all(need.use and need.without for need in group)
 
 
-def test_reading_needs_no_test_framework_and_an_exercise_no_sphinx():
+def test_reading_needs_no_test_framework_and_an_exercise_no_ccache():
     def names(group):
         return {need.name for need in needs.GROUPS[group]}
 
     assert "libgtest-dev" not in names("read") and "chromium-headless-shell" not in names("read")
     assert "nodejs" in names("read") and not any(need.needed for need in needs.EDITOR)
-    assert not {"npm", "llvm-19", "clang-16"} & names("read")  # each is over 100 MB or packages
+    assert not {"llvm-19", "ccache"} & names("read")
     assert "nodejs" in names("exercise") and "nodejs" in names("picture") - names("stage")
-    assert "python3-sphinx" not in names("exercise") and "ccache" not in names("exercise")
+    assert "ccache" not in names("exercise")
     peers = {"libraft-dev"}  # nothing is tested with it
     assert names("read") | names("exercise") | names("bench") - peers <= names("deep")
     assert names("test") | names("stages") <= names("deep")
@@ -56,9 +54,9 @@ def test_only_a_command_that_draws_or_judges_needs_node(monkeypatch):
 
 
 def test_installed_packages_are_not_missing(monkeypatch, bare):
-    monkeypatch.setattr(apt, "installed", lambda packages: {"g++", "libclang-rt-19-dev"})
+    monkeypatch.setattr(apt, "installed", lambda packages: {"g++", "chromium"})
     names = {need.name for need in install.missing("test")}
-    assert "g++" not in names and "libclang-rt-16-dev" not in names and "cmake" in names
+    assert "g++" not in names and "chromium-headless-shell" not in names and "cmake" in names
 
 
 def test_what_can_not_be_had_is_named_with_what_stops_working(capsys):
@@ -115,13 +113,12 @@ def test_one_package_that_fails_does_not_keep_the_others_away(monkeypatch, bare,
 def test_a_package_the_lists_do_not_know_is_not_asked_for(monkeypatch):
     answer = process.Done(
         0,
-        "clang-16:\n  Installed: (none)\n  Candidate: (none)\n"
-        "clang-19:\n  Installed: (none)\n  Candidate: 1:19.1\n",
+        "chromium-headless-shell:\n  Installed: (none)\n  Candidate: (none)\n"
+        "chromium:\n  Installed: (none)\n  Candidate: 1:19.1\n",
         0.1,
     )
     monkeypatch.setattr(process, "run", lambda *a, **k: answer)
-    clang = next(need for need in needs.TEST if need.name == "clang-16")
-    assert apt._available(clang) == "clang-19"
+    assert apt._available(needs.BROWSER[0]) == "chromium"
 
 
 @pytest.mark.parametrize(
@@ -194,37 +191,6 @@ def test_the_cause_is_said_last_also_where_the_command_goes_on(capsys):
     assert lines[-1] == "book: the package manager reported: no space left" and len(lines) == 2
 
 
-PYTHON = """#!/bin/sh
-case $* in
-*find_spec*) [ -e "$ROOM/installed" ] ;;
-*__main__.py*) echo "the book begins" ;;
-esac
-"""
-
-
-@pytest.fixture
-def command(interrupted):
-    """The file `book`, which has to install Python's packages before any of this can run."""
-    python, book = interrupted / "python3", interrupted / "book"
-    python.write_text(PYTHON)
-    book.write_text((ROOT / "book").read_text().replace("/usr/bin/python3", str(python)))
-    (interrupted / "id").write_text("#!/bin/sh\necho 0\n")
-    for program in (python, interrupted / "id"):
-        program.chmod(0o755)
-    return lambda *words: subprocess.run(
-        ["sh", book, *words], capture_output=True, text=True, check=False
-    )
-
-
-def test_the_command_itself_finishes_what_was_interrupted(interrupted, command):
-    (interrupted / "stubborn").touch()
-    done = command("read")
-    assert done.returncode == 1 and "dpkg --configure -a &&" in done.stderr.splitlines()[-1]
-    (interrupted / "stubborn").unlink()
-    done = command("read")
-    assert done.returncode == 0 and done.stdout == "the book begins\n"
-
-
 SUDO = """#!/bin/sh
 echo "$*" >>"$ROOM/sudo.log"
 [ ! -e "$ROOM/denied" ] || exit 1
@@ -243,10 +209,9 @@ exec "$@"
 
 
 @pytest.fixture
-def cloud_user(monkeypatch, interrupted, command):
+def cloud_user(monkeypatch, interrupted):
     """A user whose sudo runs commands without a password, but rejects `sudo -v`."""
     (interrupted / "interrupted").unlink()
-    (interrupted / "id").write_text("#!/bin/sh\necho 1000\n")
     (interrupted / "sudo").write_text(SUDO)
     (interrupted / "sudo").chmod(0o755)
     monkeypatch.setattr(apt.os, "geteuid", lambda: 1000)
@@ -260,17 +225,12 @@ def test_passwordless_sudo_installs_through_the_proxy(cloud_user):
     assert (cloud_user / "proxies").read_text() == "the-proxy\n" * 2
 
 
-def test_python_is_installed_through_the_proxy(cloud_user, command):
-    assert command("read").returncode == 0
-    assert (cloud_user / "proxies").read_text() == "the-proxy\n" * 2
-
-
 def test_without_sudo_the_remedy_names_only_packages_that_the_system_has(cloud_user, monkeypatch):
     (cloud_user / "denied").touch()
-    (cloud_user / "apt-cache").write_text("#!/bin/sh\nprintf 'clang-19:\\n  Candidate: 1\\n'\n")
-    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* g\+\+ .* clang-19") as error:
-        install.ensure("grade")
-    assert "clang-16" not in str(error.value)
+    (cloud_user / "apt-cache").write_text("#!/bin/sh\nprintf 'chromium:\\n  Candidate: 1\\n'\n")
+    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* g\+\+ .* chromium") as error:
+        install.ensure("test")
+    assert "chromium-headless-shell" not in str(error.value)
     monkeypatch.setattr(apt.shutil, "which", lambda name: name != "sudo")
     with pytest.raises(Refusal, match="there is no sudo — as root: apt-get update"):
         install.ensure("stage")
@@ -278,31 +238,20 @@ def test_without_sudo_the_remedy_names_only_packages_that_the_system_has(cloud_u
 
 def test_an_optional_package_neither_stops_nor_prompts_twice(cloud_user, monkeypatch, capsys):
     (cloud_user / "denied").touch()
-    monkeypatch.setattr(install, "missing", lambda group: list(needs.WATCH))
+    monkeypatch.setattr(install, "missing", lambda group: list(needs.GRAPHVIZ))
     for _ in range(2):
         install.ensure("text")
-        assert "--no-install-recommends python3-watchdog" in capsys.readouterr().err
+        assert "--no-install-recommends graphviz" in capsys.readouterr().err
     calls = (cloud_user / "sudo.log").read_text().splitlines()
     assert ["-n" in call.split() for call in calls] == [False, True]
 
 
 def test_without_apt_the_dev_container_replaces_debians_package_names(monkeypatch, capsys):
     monkeypatch.setattr(apt, "has_apt", lambda: False)
-    monkeypatch.setattr(install, "missing", lambda group: list(needs.WASM + needs.WATCH))
+    monkeypatch.setattr(install, "missing", lambda group: list(needs.WASM + needs.GRAPHVIZ))
     install.ensure("text")
     output = "".join(capsys.readouterr())
-    assert "dev container" in output and "watchdog" in output and "wasm32" not in output
-
-
-def test_a_taken_port_is_refused_before_python_is_set_up(interrupted, command):
-    (interrupted / "interrupted").unlink()
-    with socket.create_server(("127.0.0.1", 0)) as taken:
-        port = str(taken.getsockname()[1])
-        for words in (["--port", port], [f"--port={port}"]):
-            done = command("read", *words)
-            assert done.returncode == 1 and f"port {port} is taken by another" in done.stderr
-            assert len(done.stderr.splitlines()) == 1
-    assert command("read", "--port", port).returncode == 0
+    assert "dev container" in output and "dot: " in output and "wasm32" not in output
 
 
 SLOW_APT = """#!/bin/sh
@@ -345,19 +294,3 @@ def test_ctrl_c_asks_apt_to_stop_and_waits_for_it(tmp_path):
     _, said = command.communicate(timeout=60)
     assert left.read_text() == "whole\n"
     assert said.count("apt-get is still running; it will stop at the next safe point") == 1
-
-
-def test_every_command_begins_before_anything_is_installed():
-    """What it needs it installs then, so no module of the command may ask for it when it is loaded.
-    Only what the file `book` itself installs is there on a fresh machine."""
-    later = {need.module for group in needs.GROUPS.values() for need in group if need.module}
-    source = f"""
-import importlib, pkgutil, sys
-sys.modules.update(dict.fromkeys({sorted(later - {"ensurepip"})}))  # None: can't be imported
-import book
-for module in pkgutil.walk_packages(book.__path__, "book."):
-    if not module.name.startswith("book.tests") and not module.name.endswith("__main__"):
-        importlib.import_module(module.name)
-"""
-    done = process.run([sys.executable, "-c", source], env={"PYTHONPATH": str(ROOT / "tools")})
-    assert done.ok, done.output

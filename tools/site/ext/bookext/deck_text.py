@@ -9,7 +9,6 @@ from __future__ import annotations
 import re
 import unicodedata
 from collections.abc import Callable, Iterator, Sequence
-from typing import TypeVar
 
 from docutils import nodes
 
@@ -23,7 +22,6 @@ BEFORE_REFERENCE, AFTER_REFERENCE = (
 MAX_LEAD_CHARACTERS = 220  # two lines on a slide
 
 Sentence = list[nodes.Node]
-Item = TypeVar("Item")
 
 
 def text_of(parts: Sequence[nodes.Node]) -> str:
@@ -133,7 +131,7 @@ def _copied(sentence: Sentence) -> Iterator[nodes.Node]:
     return (node.deepcopy() for node in sentence)
 
 
-def divided(
+def divided[Item](
     items: Sequence[Item], total: Callable[[Sequence[Item]], float], most: float
 ) -> list[list[Item]]:
     """Divides the items, in order, among the fewest slides, and fills those slides evenly."""

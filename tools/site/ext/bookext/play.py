@@ -12,7 +12,6 @@ from pathlib import Path
 from typing import Any
 
 from sphinx.application import Sphinx
-from sphinx.builders.html import JavaScript
 
 from book.site import player
 from weave.pages.words import N_, _
@@ -80,18 +79,22 @@ def page(app, pagename, templatename, context, doctree):
 
 
 def add_versions(app: Sphinx, name: str, template: str, context: dict[str, Any], tree: Any) -> None:
-    """Ends the address of each module of a page as the scripts' own imports do."""
-    context["script_files"] = [
-        JavaScript(script + app.config.book_script_query, script.priority, **script.attributes)
-        if script.attributes.get("type") == "module"
-        else script
-        for script in context["script_files"]
-    ]
+    """Ends the address of each module of a page as the scripts' own imports do. With Sphinx's
+    checksum, a browser would run a module twice if another module also imports it."""
+    sphinx_tag = context["js_tag"]
+
+    def js_tag(script: Any) -> str:
+        if script.attributes.get("type") != "module" or not script.filename:
+            return sphinx_tag(script)
+        address = context["pathto"](script.filename, resource=True) + app.config.book_script_query
+        return f'<script type="module" src="{address}"></script>'
+
+    context["js_tag"] = js_tag
 
 
 def setup(app):
     app.add_config_value("book_script_query", player.version_query(), "html")
-    app.connect("html-page-context", add_versions, priority=900)  # after every add_js_file
+    app.connect("html-page-context", add_versions)
     app.add_config_value("book_solves", True, "")  # whether exercises are solved in the pages
     app.connect("builder-inited", place)
     app.connect("html-page-context", page)

@@ -9,10 +9,8 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
-import sphinx
 from docutils import nodes
 from sphinx.application import Sphinx
-from sphinx.domains import cpp
 from sphinx.transforms import SphinxSmartQuotes
 
 TYPOGRAPHY = re.compile(r"""['"\\&]|--|\. ?\.""")  # quotes, escapes, dashes and ellipses
@@ -40,26 +38,10 @@ def quote_tokens(transform: Any, texts: list[nodes.Text]) -> Iterator[tuple[str,
         yield kind if TYPOGRAPHY.search(text) else "literal", text
 
 
-def _newest_id(declaration: Any) -> str:
-    """Computes an ID once, because each cross-reference asks for the IDs of a whole scope."""
-    if not hasattr(declaration, "book_id"):
-        declaration.book_id = declaration.get_id(cpp._max_id)
-    return declaration.book_id
-
-
-def _same_identifier(one: Any, other: Any) -> bool:
-    return type(one) is type(other) and one.identifier == other.identifier
-
-
 def setup(app: Sphinx) -> None:
     replacements: list[tuple[type, str, Any]] = [
         (nodes.Node, "_fast_findall", find_all),
         (SphinxSmartQuotes, "get_tokens", quote_tokens),
     ]
-    if sphinx.version_info < (6,):  # Debian 12; these two rely on the internals of that version
-        replacements += [
-            (cpp.ASTDeclaration, "get_newest_id", _newest_id),
-            (cpp.ASTIdentifier, "__eq__", _same_identifier),
-        ]
     for owner, name, method in replacements:
         setattr(owner, name, method)

@@ -5,8 +5,6 @@ from pathlib import Path
 from types import SimpleNamespace
 from typing import Any
 
-from sphinx.builders.html import JavaScript
-
 EXT = Path(__file__).resolve().parents[1]
 sys.path[:0] = [str(EXT), str(EXT.parents[1])]
 
@@ -71,10 +69,12 @@ def test_no_extension_reads_the_compiled_products() -> None:
 
 def test_the_modules_of_a_page_have_versioned_addresses() -> None:
     app: Any = SimpleNamespace(config=SimpleNamespace(book_script_query="?v=1"))
-    context = {"script_files": [JavaScript("a.js"), JavaScript("b.js", type="module")]}
+    context = {"js_tag": lambda _: "by Sphinx", "pathto": lambda name, resource: f"../{name}"}
     play.add_versions(app, "a", "page.html", context, None)
-    found = [(script, script.attributes) for script in context["script_files"]]
-    assert found == [("a.js", {}), ("b.js?v=1", {"type": "module"})]
+    plain = SimpleNamespace(filename="a.js", attributes={})
+    module = SimpleNamespace(filename="b.js", attributes={"type": "module"})
+    assert context["js_tag"](plain) == "by Sphinx"
+    assert context["js_tag"](module) == '<script type="module" src="../b.js?v=1"></script>'
 
 
 def test_only_pages_with_such_scenes_load_it() -> None:

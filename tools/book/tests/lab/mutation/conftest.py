@@ -1,17 +1,11 @@
 import pytest
 
-from book.common.refusal import Refusal
-from book.lab.mutation import parser
 from book.lab.mutation.sites import Mutant, mutants_of
 
 
 @pytest.fixture
 def generate():
-    """Returns the mutants of a text. The first use installs tree-sitter from PyPI."""
-    try:
-        parser.parse(b"")
-    except Refusal as error:
-        pytest.skip(error.message)
+    """Returns the mutants of a text."""
     return lambda text, *operators: mutants_of("code/wal/x.cpp", text, *operators)
 
 

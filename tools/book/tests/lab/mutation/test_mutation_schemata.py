@@ -37,7 +37,7 @@ def compile_in(tree, files):
         (tree / name).parent.mkdir(parents=True, exist_ok=True)
         (tree / name).write_text(text)
     sources = [tree / name for name in files if name.endswith(".cpp")]
-    command = ["g++", "-std=c++20", f"-I{tree}/code", *sources, "-o", tree / "program"]
+    command = ["g++", "-std=c++23", f"-I{tree}/code", *sources, "-o", tree / "program"]
     return subprocess.run(command, capture_output=True, text=True, check=False)
 
 

@@ -80,7 +80,7 @@ def tutorial(scratch):
         files[name] = (steps.STEPS_DIR / name).read_text()
     features = '{"persistence", "exactly-once", "snapshots"}'
     files = edited(files, "glue/main.cpp", "{argv + 1, argv + argc}", features)
-    make = "raft:\n\t$(CXX) -std=c++20 -DSTEP=6 -I. glue/bind.cpp glue/main.cpp glue.a -o raft\n"
+    make = "raft:\n\t$(CXX) -std=c++23 -DSTEP=6 -I. glue/bind.cpp glue/main.cpp glue.a -o raft\n"
     return files | {"Makefile": make, "glue.a": (scratch / "glue.a").read_bytes()}
 
 

@@ -3,7 +3,7 @@
 
 const TARGET = "wasm32-wasip1";
 
-/** What the driver would say for `clang++ --target=wasm32-wasip1 -std=c++20 -Os -fno-rtti`. */
+/** What the driver would say for `clang++ --target=wasm32-wasip1 -std=c++23 -Os -fno-rtti`. */
 export const COMPILE = [
   "-triple",
   "wasm32-unknown-wasip1",
@@ -31,7 +31,7 @@ export const COMPILE = [
   "/usr/include",
   "-internal-isystem",
   `/usr/include/${TARGET}`,
-  "-std=c++20",
+  "-std=c++23",
   "-fdeprecated-macro",
   "-ferror-limit",
   "19",

@@ -1,0 +1,45 @@
+"""The grader uses the teacher's toolchains wherever they are installed, and a handout's modules run
+with an older Python."""
+
+import ast
+import platform
+import subprocess
+
+import pytest
+
+from book.grading import kit, node_toolchains, sandbox
+
+
+def output_in(box, *command):
+    tools = node_toolchains.find()
+    prefix = [*box.command(tools.mounts, "/tmp"), *tools.settings]
+    return subprocess.check_output([*prefix, *command], text=True)
+
+
+@pytest.fixture
+def bubblewrap():
+    if not (box := sandbox.find()).uses_bubblewrap:
+        pytest.skip("bubblewrap does not work here")
+    return box
+
+
+def test_the_sandbox_compiles_with_the_gcc_on_the_path(bubblewrap):
+    source = "#include <iostream>\nint main() { std::cout << __GNUC__; }"
+    script = 'echo "$0" | g++ -xc++ - -o program && ./program'
+    command = [*bubblewrap.command([], "/tmp"), "sh", "-c", script, source]
+    version = subprocess.check_output(["g++", "-dumpversion"], text=True)
+    assert subprocess.check_output(command, text=True) == version.strip().split(".")[0]
+
+
+def test_a_project_gets_the_python_and_the_cmake_of_the_book(bubblewrap):
+    assert output_in(bubblewrap, "python3", "-V").split()[1] == platform.python_version()
+    expected = subprocess.check_output(["cmake", "--version"], text=True)
+    assert output_in(bubblewrap, "cmake", "--version") == expected
+
+
+def test_the_modules_of_a_handout_have_the_syntax_of_python_3_11(tmp_path):
+    kit.write_grader(tmp_path)
+    modules = list(tmp_path.rglob("*.py"))
+    assert modules
+    for module in modules:
+        ast.parse(module.read_text("utf-8"), module, feature_version=(3, 11))
