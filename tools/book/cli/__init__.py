@@ -28,7 +28,7 @@ __all__ = [
     "teachers",
 ]
 
-# Typer is built on Click, and newer versions bundle their own copy. Take the class from that copy.
+# Typer bundles its own copy of Click. Take the class from that copy.
 UsageError: Any = typer.BadParameter.__mro__[1]
 
 

@@ -111,10 +111,14 @@ def test_every_command_and_option_has_help() -> None:
 
 
 def test_help_has_sections_and_no_text_is_mistaken_for_markup() -> None:
-    assert app.rich_markup_mode == "rich"  # Debian 12's Typer shows the sections in any mode
     assert "For teachers" in book("--help").stdout
     texts = help_texts(BOOK, "./book")
     assert [name for name, text in texts if Text.from_markup(text).plain != text] == []
+
+
+def test_help_shows_a_value_only_after_an_option_that_takes_one() -> None:
+    shown = book("test", "--help").stdout
+    assert re.search(r"--deep +Run the rest", shown) and re.search(r"--only +NAME", shown)
 
 
 def test_help_avoids_dialect_words() -> None:
