@@ -6,12 +6,12 @@ listed in the order in which the book teaches them; see goals.py.
 
 from __future__ import annotations
 
-import os
+import operator
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from functools import cache
-from itertools import groupby
+from itertools import groupby, takewhile
 
 from book.common.paths import ROOT
 from book.own import goals
@@ -127,7 +127,8 @@ def clipped(text: str) -> str:
     """Shortens a long line. Of two unequal values, keeps the parts where they begin to differ."""
     if len(text) > MAX_WIDTH and (found := UNEQUAL.fullmatch(text)):
         values = [found[2], found[4]]
-        begin = max(len(os.path.commonprefix(values)) - MAX_WIDTH // 8, 0)
+        equal = sum(1 for _ in takewhile(bool, map(operator.eq, *values)))
+        begin = max(equal - MAX_WIDTH // 8, 0)
         end = begin + MAX_WIDTH // 4
         actual, wanted = (
             ("…" if begin else "") + one[begin:end] + ("…" if one[end:] else "") for one in values

@@ -63,7 +63,7 @@ export function checker(wanted, close) {
   async function check(name, body) {
     if (wanted.length && !wanted.some((word) => name.includes(word))) return;
     const began = performance.now();
-    let why = "";
+    let why;
     try {
       why = (await body()) || "";
     } catch (error) {

@@ -72,7 +72,6 @@ ALLOWED_IMPORTERS = {
     "hashlib": {
         "weave/digests.py",
         "book/grading/at_home.py",  # everything that it imports is copied into handouts
-        *("book/setup/npm.py", "book/tests/setup/test_npm.py"),  # npm's integrity hash
     },
     "fcntl": {
         "weave/locks.py",

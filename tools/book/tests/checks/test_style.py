@@ -154,8 +154,8 @@ def test_a_linter_that_could_not_run_has_not_found_nothing(tmp_path):
 
 def test_without_its_tool_a_linter_is_skipped_with_a_line(monkeypatch):
     monkeypatch.setattr(style.shutil, "which", lambda name: None)
-    assert LINTERS["mypy"].absent() == "mypy is not installed"
-    assert LINTERS["ruff"].absent() == "node is not installed"
+    assert LINTERS["clang-format"].absent() == "clang-format-16 is not installed"
+    assert LINTERS["eslint"].absent() == "node is not installed"
     assert LINTERS["prose"].absent() == ""
 
 

@@ -1,7 +1,5 @@
 """The server learns of edits from notifications, and polls only if it gets none."""
 
-import sys
-
 from book.serving import edits
 
 
@@ -19,6 +17,9 @@ def test_an_edit_in_a_subfolder_ends_the_wait_and_reading_does_not(tmp_path):
     assert waiting.wait()
 
 
-def test_without_watchdog_the_files_are_polled(tmp_path, monkeypatch):
-    monkeypatch.setitem(sys.modules, "watchdog.observers", None)
+def test_at_the_limit_of_watched_folders_the_files_are_polled(tmp_path, monkeypatch):
+    def start(_):
+        raise OSError("inotify watch limit reached")
+
+    monkeypatch.setattr(edits.Observer, "start", start)
     assert edits.Edits(tmp_path).seconds == edits.SECONDS_WITHOUT_NOTIFICATIONS
