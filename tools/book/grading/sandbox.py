@@ -96,8 +96,9 @@ class Sandbox:
 
     def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str, has_proc: bool) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network, and sees only its own
-        processes, the system's files, GCC and `mounts`."""
-        mounts = [*(Mount(folder, folder) for folder in prefixes.of_gcc()), *mounts]
+        processes, the system's files, GCC, CMake and `mounts`."""
+        tools = (*prefixes.of_gcc(), *prefixes.of_cmake())
+        mounts = [*(Mount(folder, folder) for folder in tools), *mounts]
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]

@@ -29,6 +29,7 @@ def of_python() -> tuple[Path, ...]:
     return _outside_usr(PYTHON, "bin", "lib")
 
 
+@cache
 def of_cmake() -> tuple[Path, ...]:
     if not (program := shutil.which("cmake")):
         return ()

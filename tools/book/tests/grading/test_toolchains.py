@@ -2,7 +2,9 @@
 with an older Python."""
 
 import ast
+import os
 import platform
+import shutil
 import subprocess
 
 import pytest
@@ -31,10 +33,14 @@ def test_the_sandbox_compiles_with_the_gcc_on_the_path(bubblewrap):
     assert subprocess.check_output(command, text=True) == version.strip().split(".")[0]
 
 
-def test_a_project_gets_the_python_and_the_cmake_of_the_book(bubblewrap):
+def test_a_project_gets_the_python_of_the_book(bubblewrap):
     assert output_in(bubblewrap, "python3", "-V").split()[1] == platform.python_version()
-    expected = subprocess.check_output(["cmake", "--version"], text=True)
-    assert output_in(bubblewrap, "cmake", "--version") == expected
+
+
+def test_ninja_can_call_cmake_by_its_real_path_in_the_sandbox(bubblewrap):
+    cmake = [os.path.realpath(shutil.which("cmake")), "--version"]
+    inside = subprocess.check_output([*bubblewrap.command([], "/tmp"), *cmake], text=True)
+    assert inside == subprocess.check_output(cmake, text=True)
 
 
 def test_the_modules_of_a_handout_have_the_syntax_of_python_3_11(tmp_path):
