@@ -99,7 +99,7 @@ class Attempt:
         )
         return process.run(
             [
-                *self.sandbox.command(mounts, mount_path / "sealed", BUILD_LIMITS),
+                *self.sandbox.cmake_command(mounts, mount_path / "sealed", BUILD_LIMITS),
                 *(f"{name}={value}" for name, value in settings.items()),
                 *("ninja", "-C", mount_path / "sealed", "-j", "2", "-k", "0", self.prepared.target),
             ],

@@ -23,7 +23,8 @@ from book.grading import node_recipes, node_toolchains, prepared
 from book.grading.attempt import SANDBOX_DIR
 from book.grading.node_recipes import JVM, BuildError, Start
 from book.grading.node_sources import CARGO, CMAKE, LIBRARIES, RUN, Project
-from book.grading.sandbox import Limits, Mount, Sandbox
+from book.grading.sandbox import Limits, Mount, Sandbox, in_place
+from book.setup import prefixes
 from weave.digests import digest
 from weave.locks import exclusive
 
@@ -147,8 +148,8 @@ def _build(project: Project, box: Sandbox, scratch: Path) -> Built:
 def _compile(project: Project, box: Sandbox, folder: Path, cached: Path) -> Start:
     inside = CACHE if box.uses_bubblewrap else cached
     mounts = [Mount(folder, SANDBOX_DIR, writable=True), Mount(cached, CACHE, writable=True)]
-    # Rust's compiler needs /proc, which some containers do not allow a sandbox to mount.
-    has_proc = bool(project.named(".rs", RUN)) and box.works(has_proc=True)
+    # Rust's compiler and some builds of CMake need /proc, which a container may not allow.
+    has_proc = bool(project.named(".rs", RUN, CMAKE)) and box.works(has_proc=True)
     prefix = _sandboxed(project, box, mounts, BUILD_LIMITS, has_proc)
     prefix += [f"GOCACHE={inside}/go", f"CARGO_HOME={inside}/cargo", f"TMPDIR={inside}"]
     deadline = time.monotonic() + BUILD_SECONDS
@@ -178,8 +179,11 @@ def _sandboxed(
     project: Project, box: Sandbox, mounts: list[Mount], limits: Limits, has_proc: bool = False
 ) -> list[str]:
     tools = node_toolchains.find()
-    if project.kind != "python":  # each mount slows down every start of a node
-        mounts = [*mounts, *tools.mounts]
+    # Each mount slows down every start of a node.
+    mounts = [
+        *mounts,
+        *(in_place(prefixes.of_python()) if project.kind == "python" else tools.mounts),
+    ]
     java = [f"JAVA_TOOL_OPTIONS={' '.join(JVM)}"] if project.kind == "scripts" else []
     return [*box.command(mounts, SANDBOX_DIR, limits, has_proc), *tools.settings, *java]
 

@@ -47,6 +47,11 @@ class Mount:
     writable: bool = False
 
 
+def in_place(folders: Sequence[Path]) -> list[Mount]:
+    """Returns the mounts that show folders read-only at their own paths."""
+    return [Mount(folder, folder) for folder in folders]
+
+
 @dataclass(frozen=True)
 class Sandbox:
     """A way to confine programs. If the grader is root, the programs run as `user`."""
@@ -84,6 +89,13 @@ class Sandbox:
             "LC_ALL=C.UTF-8",
         ]
 
+    def cmake_command(self, mounts: Sequence[Mount], cwd: Path | str, limits: Limits) -> list[str]:
+        """Returns the prefix for a build that calls CMake. A CMake outside /usr may find its own
+        libraries only through /proc/self/exe."""
+        folders = prefixes.of_cmake()
+        has_proc = bool(folders) and self.works(has_proc=True)
+        return self.command([*in_place(folders), *mounts], cwd, limits, has_proc)
+
     def _max_processes(self, limits: Limits) -> int:
         """Without a user namespace or a user of its own, a program shares the process limit with
         every thread of the teacher's other programs."""
@@ -96,9 +108,8 @@ class Sandbox:
 
     def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str, has_proc: bool) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network, and sees only its own
-        processes, the system's files, GCC, CMake and `mounts`."""
-        tools = (*prefixes.of_gcc(), *prefixes.of_cmake())
-        mounts = [*(Mount(folder, folder) for folder in tools), *mounts]
+        processes, the system's files, GCC and `mounts`."""
+        mounts = [*in_place(prefixes.of_gcc()), *mounts]
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]

@@ -128,7 +128,7 @@ class Build:
         mounts += (
             [Mount(headers.CACHE_DIR, headers.CACHE_DIR)] if headers.CACHE_DIR.is_dir() else []
         )
-        prefix = self.box.command(mounts, self.build_dir, COMPILE_LIMITS)
+        prefix = self.box.cmake_command(mounts, self.build_dir, COMPILE_LIMITS)
         ninja = ["ninja", "-C", str(self.build_dir), "-j", str(cmake.JOBS)]
         done = process.run(
             [*prefix, "CCACHE_DISABLE=1", *ninja, *self.test_programs, *self.fault_programs],

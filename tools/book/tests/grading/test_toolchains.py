@@ -6,16 +6,12 @@ import os
 import platform
 import shutil
 import subprocess
+from types import SimpleNamespace
 
 import pytest
 
-from book.grading import kit, node_toolchains, sandbox
-
-
-def output_in(box, *command):
-    tools = node_toolchains.find()
-    prefix = [*box.command(tools.mounts, "/tmp"), *tools.settings]
-    return subprocess.check_output([*prefix, *command], text=True)
+from book.common.paths import ROOT
+from book.grading import kit, node_build, sandbox
 
 
 @pytest.fixture
@@ -34,12 +30,18 @@ def test_the_sandbox_compiles_with_the_gcc_on_the_path(bubblewrap):
 
 
 def test_a_project_gets_the_python_of_the_book(bubblewrap):
-    assert output_in(bubblewrap, "python3", "-V").split()[1] == platform.python_version()
+    project = SimpleNamespace(kind="python")
+    mounts = [sandbox.Mount(ROOT / "examples", node_build.SANDBOX_DIR)]
+    prefix = node_build._sandboxed(project, bubblewrap, mounts, sandbox.RUN_LIMITS)
+    version = subprocess.check_output([*prefix, "python3", "-V"], text=True)
+    assert version.split()[1] == platform.python_version()
 
 
 def test_ninja_can_call_cmake_by_its_real_path_in_the_sandbox(bubblewrap):
     cmake = [os.path.realpath(shutil.which("cmake")), "--version"]
-    inside = subprocess.check_output([*bubblewrap.command([], "/tmp"), *cmake], text=True)
+    inside = subprocess.check_output(
+        [*bubblewrap.cmake_command([], "/tmp", sandbox.RUN_LIMITS), *cmake], text=True
+    )
     assert inside == subprocess.check_output(cmake, text=True)
 
 
