@@ -28,6 +28,7 @@ CMAKE_TEST = re.compile(
 # The build has no network, so FetchContent must use the installed libraries.
 CMAKE_OPTIONS = (
     "-DBUILD_TESTING=OFF",
+    "-DCMAKE_POLICY_VERSION_MINIMUM=3.5",  # CMake 4 would reject a project for 2.8
     "-DFETCHCONTENT_TRY_FIND_PACKAGE_MODE=ALWAYS",
     "-DFETCHCONTENT_SOURCE_DIR_GOOGLETEST=/usr/src/googletest",
 )

@@ -22,6 +22,7 @@ JAVA = edited(
 )
 # The programs in C and Rust start the Python node, because they then compile in a moment.
 WRAPPED = {"glue.py": PYTHON["glue.py"], "store": PYTHON["node.py"]}
+OLD_CMAKE = "cmake_minimum_required(VERSION 2.8)\nproject(kv C)\n"
 C = '#include <unistd.h>\nint main() { execlp("python3", "python3", "store", (char*)0); }\n'
 RUST = 'fn main() { std::process::Command::new("python3").arg("store").status().unwrap(); }'
 ENVIRONMENT = {
@@ -32,7 +33,7 @@ ENVIRONMENT = {
     "env/lib/python3.13/site-packages/graphs/fast.c": "",
 }
 CMAKE = {
-    "CMakeLists.txt": "project(kv C)\nadd_subdirectory(src)\nadd_subdirectory(tests)\n",
+    "CMakeLists.txt": OLD_CMAKE + "add_subdirectory(src)\nadd_subdirectory(tests)\n",
     "src/CMakeLists.txt": "add_executable(kv main.c)\n",
     "src/main.c": C,
     "tests/CMakeLists.txt": "add_executable(all_checks check.c)\n",
@@ -73,7 +74,7 @@ LAYOUTS = {
     "cmake and old makefile": {"anna": WRAPPED | CMAKE | OLD_MAKEFILE},
     "ctest": {
         "anna": WRAPPED | {"main.c": C, "check.c": "int main() {}\n"},
-        "anna/CMakeLists.txt": "project(kv C)\nadd_executable(kv main.c)\n"
+        "anna/CMakeLists.txt": OLD_CMAKE + "add_executable(kv main.c)\n"
         "add_executable(check_kv check.c)\nadd_test(NAME all COMMAND check_kv)\n",
     },
     "build folder": {
