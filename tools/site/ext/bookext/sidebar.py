@@ -14,7 +14,7 @@ from weave.files import GENERATED
 
 NO_PAGE = "no-such-page"  # the tree for this name has no entry that is marked as current
 BRANCH = re.compile(r"<(/?)(ul|li)\b([^>]*)>")
-BOX = re.compile(r'(<input )(class="toctree-checkbox")')
+BOX = re.compile(r'<input (?=[^>]*class="toctree-checkbox")')
 
 
 def marked(tree, uri):
@@ -35,7 +35,7 @@ def marked(tree, uri):
         out += [tree[end : found.start()], _current(found, last=found is branches[-1])]
         end = found.end()
         if found[2] == "li" and (box := BOX.search(tree, end)) and "has-children" in found[3]:
-            out += [tree[end : box.start()], f'{box[1]}checked="" {box[2]}']
+            out += [tree[end : box.end()], 'checked="" ']
             end = box.end()
     return "".join(out) + tree[end:]
 

@@ -1,21 +1,27 @@
 """Tests that the sidebar marks the current page and its ancestors."""
 
+from bs4 import BeautifulSoup
+from furo.navigation import get_navigation_tree
+
 from bookext.sidebar import marked, without_api_pages
 
-BOX = '<input class="toctree-checkbox" id="toctree-checkbox-1" type="checkbox"/>'
 LINK = '<a class="reference internal" href="{}">{}</a>'
-TREE = (
+TREE = get_navigation_tree(
     f'<ul><li class="toctree-l1">{LINK.format("one.html", "One")}</li>'
-    f'<li class="toctree-l1 has-children">{LINK.format("two.html", "Two")}{BOX}'
+    f'<li class="toctree-l1">{LINK.format("two.html", "Two")}'
     f'<ul><li class="toctree-l2">{LINK.format("two/a.html", "A")}</li></ul></li></ul>'
 )
+
+
+def is_expanded(tree):
+    return BeautifulSoup(tree, "html.parser").select_one(".toctree-checkbox").has_attr("checked")
 
 
 def test_a_page_and_its_ancestors_are_marked():
     tree = marked(TREE, "two/a.html")
     assert '<ul class="current"><li class="toctree-l1"><a' in tree
     assert '<li class="toctree-l1 current has-children"><a' in tree
-    assert '<input checked="" class="toctree-checkbox"' in tree
+    assert is_expanded(tree)
     assert '<li class="toctree-l2 current current-page"><a class="current reference' in tree
     assert tree.count('href="#"') == 1 and 'href="two.html"' in tree
 
@@ -23,8 +29,12 @@ def test_a_page_and_its_ancestors_are_marked():
 def test_a_page_with_children_is_expanded():
     tree = marked(TREE, "two.html")
     assert '<li class="toctree-l1 current has-children current-page">' in tree
-    assert '<input checked="" class="toctree-checkbox"' in tree
+    assert is_expanded(tree)
     assert 'class="toctree-l2"' in tree
+
+
+def test_other_branches_stay_collapsed():
+    assert not is_expanded(marked(TREE, "one.html"))
 
 
 def test_a_page_that_is_not_in_the_tree_changes_nothing():
