@@ -1,11 +1,8 @@
 """The commands that build, serve and test the book."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP006, UP035, UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import List, Optional
 
 import typer
 
@@ -21,7 +18,7 @@ def read(
         "--serve/--no-serve",
         help="Serve the book locally, or build the complete site for publishing and exit.",
     ),
-    port: Optional[int] = typer.Option(
+    port: int | None = typer.Option(
         None,
         show_default=False,
         help="Local port to serve the book on. Default: 8000, or the next free port.",
@@ -42,7 +39,7 @@ def read(
 
 @command()
 def translate(
-    files: Optional[List[Path]] = typer.Argument(
+    files: list[Path] | None = typer.Argument(
         None,
         metavar="[FILE]...",
         show_default=False,
@@ -72,7 +69,7 @@ def repin(
     etcd: str = typer.Option("", metavar="REV", help="Tag, branch or full commit ID of etcd."),
     raft: str = typer.Option("", metavar="REV", help="The same for etcd's Raft library."),
     write: bool = typer.Option(False, "--write", help="Move the pins and renumber the references."),
-    accept: Optional[List[str]] = typer.Option(
+    accept: list[str] | None = typer.Option(
         None,
         metavar="RANGE",
         show_default=False,
@@ -112,9 +109,9 @@ PAGES = typer.Option(
 
 @command()
 def pdf(
-    parts: Optional[List[int]] = PARTS,
-    language: Optional[str] = LANGUAGE,
-    site: Optional[Path] = PAGES,
+    parts: list[int] | None = PARTS,
+    language: str | None = LANGUAGE,
+    site: Path | None = PAGES,
 ) -> None:
     """Build a printable PDF of each part of the book, in build/site/paper."""
     from book.paper import commands
@@ -124,9 +121,9 @@ def pdf(
 
 @command()
 def epub(
-    parts: Optional[List[int]] = PARTS,
-    language: Optional[str] = LANGUAGE,
-    site: Optional[Path] = PAGES,
+    parts: list[int] | None = PARTS,
+    language: str | None = LANGUAGE,
+    site: Path | None = PAGES,
 ) -> None:
     """Build an EPUB of each part of the book, in build/site/paper."""
     from book.paper import commands
@@ -152,7 +149,7 @@ def test(
         help="Run the stages, exercises, pages and linters that changed since they last passed. "
         "With --deep, run CI's other checks that changed.",
     ),
-    only: Optional[List[str]] = typer.Option(
+    only: list[str] | None = typer.Option(
         None,
         "--only",
         metavar="NAME",
@@ -160,14 +157,14 @@ def test(
         help="Run only this check or group, such as chapter-log; may be repeated. A check "
         "with a long form then runs that form.",
     ),
-    file: Optional[Path] = typer.Option(
+    file: Path | None = typer.Option(
         None,
         "--file",
         metavar="FILE",
         show_default=False,
         help="Compile and run only this file of C++ tests, such as code/wal/wal_test.cpp.",
     ),
-    shard: Optional[str] = typer.Option(
+    shard: str | None = typer.Option(
         None, metavar="I/N", show_default=False, help="With --all: run shard I of N, such as 2/8."
     ),
     restart: bool = typer.Option(False, "--restart", help="With --all: discard earlier results."),
@@ -236,7 +233,7 @@ def stage(
         show_default=False,
         help="Name of the stage, such as FRONT_DOOR or front-door.",
     ),
-    directory: Optional[Path] = typer.Argument(
+    directory: Path | None = typer.Argument(
         None,
         metavar="[DIR]",
         show_default=False,
@@ -257,7 +254,7 @@ def scene(
         show_default=False,
         help="Name of the scene, such as rendezvous or figure_8_committed.",
     ),
-    svg: Optional[Path] = typer.Option(
+    svg: Path | None = typer.Option(
         None,
         "--svg",
         metavar="OUT.svg",
@@ -278,10 +275,10 @@ def example(
     chapter: str = typer.Argument(
         ..., metavar="CHAPTER", show_default=False, help="Name or number, such as log or 8."
     ),
-    run: Optional[str] = typer.Argument(
+    run: str | None = typer.Argument(
         None, metavar="[RUN]", show_default=False, help="One run of the example. Default: all."
     ),
-    attempt: Optional[str] = typer.Option(
+    attempt: str | None = typer.Option(
         None,
         "--attempt",
         "--version",
@@ -289,7 +286,7 @@ def example(
         show_default=False,
         help="Use one of the chapter's attempts or intermediate versions.",
     ),
-    tree: Optional[Path] = typer.Option(
+    tree: Path | None = typer.Option(
         None,
         metavar="DIR",
         show_default=False,
@@ -312,14 +309,14 @@ def scenario(
         show_default=False,
         help="Scenario file: commands for a simulated cluster, each with its expected output.",
     ),
-    trace: Optional[Path] = typer.Option(
+    trace: Path | None = typer.Option(
         None,
         "--trace",
         metavar="OUT.json",
         show_default=False,
         help="Write the scenario's events to this JSON file.",
     ),
-    svg: Optional[Path] = typer.Option(
+    svg: Path | None = typer.Option(
         None,
         "--svg",
         metavar="OUT.svg",

@@ -1,11 +1,8 @@
 """The commands for solving and checking exercises."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Optional
 
 import typer
 
@@ -29,7 +26,7 @@ def list_() -> None:
     loop.list_exercises()
 
 
-def _select_and_install(name: Optional[str]):  # type: ignore[no-untyped-def]
+def _select_and_install(name: str | None):  # type: ignore[no-untyped-def]
     """Selects the exercise, and installs the packages that its checker needs."""
     from book.exercises import loop
     from book.setup import install
@@ -60,7 +57,7 @@ def start(
 
 @command()
 def check(
-    exercise: Optional[str] = EXERCISE,
+    exercise: str | None = EXERCISE,
     only: str = typer.Option(
         "",
         "--filter",
@@ -83,7 +80,7 @@ def check(
 
 
 @command()
-def watch(exercise: Optional[str] = EXERCISE) -> None:
+def watch(exercise: str | None = EXERCISE) -> None:
     """Check an exercise every time you save one of its files."""
     from book.exercises import loop
 
@@ -92,7 +89,7 @@ def watch(exercise: Optional[str] = EXERCISE) -> None:
 
 @command()
 def hint(
-    exercise: Optional[str] = EXERCISE,
+    exercise: str | None = EXERCISE,
     everything: bool = typer.Option(False, "--all", help="Show all hints at once."),
 ) -> None:
     """Show the next hint for an exercise."""
@@ -103,7 +100,7 @@ def hint(
 
 @command()
 def reset(
-    exercise: Optional[str] = EXERCISE,
+    exercise: str | None = EXERCISE,
     yes: bool = typer.Option(False, "--yes", "-y", help="Do not ask for confirmation."),
 ) -> None:
     """Restore an exercise's starter files. Your files are kept as .bak."""
@@ -114,7 +111,7 @@ def reset(
 
 @command()
 def solution(
-    exercise: Optional[str] = EXERCISE,
+    exercise: str | None = EXERCISE,
     print_only: bool = typer.Option(
         False, "--print", help="Print the solution without changing any file."
     ),
@@ -127,7 +124,7 @@ def solution(
 
 @command()
 def export(
-    file: Optional[Path] = typer.Argument(
+    file: Path | None = typer.Argument(
         None,
         metavar="[FILE.zip]",
         show_default=False,

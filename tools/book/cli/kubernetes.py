@@ -1,11 +1,8 @@
 """The commands that run a Kubernetes control plane on three raftetcd members."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Optional
 
 import typer
 
@@ -29,7 +26,7 @@ PROGRAM = typer.Option(
 @kubernetes.callback(invoke_without_command=True)
 def start(
     context: typer.Context,
-    folder: Optional[Path] = typer.Option(
+    folder: Path | None = typer.Option(
         None,
         "--dir",
         metavar="DIR",
@@ -37,7 +34,7 @@ def start(
         help="Directory for the cluster's data, certificates and logs, which the next run reuses. "
         "Default: practice/kubernetes.",
     ),
-    port: Optional[int] = typer.Option(
+    port: int | None = typer.Option(
         None,
         "--port",
         min=1024,
@@ -45,7 +42,7 @@ def start(
         show_default=False,
         help="Port of kube-apiserver. The members use the next six ports. Default: 16443.",
     ),
-    program: Optional[Path] = PROGRAM,
+    program: Path | None = PROGRAM,
 ) -> None:
     """Run a real Kubernetes control plane on three raftetcd members.
 
@@ -122,7 +119,7 @@ def restart(context: typer.Context) -> None:
 
 @kubernetes.command()
 def record(
-    program: Optional[Path] = PROGRAM,
+    program: Path | None = PROGRAM,
     save: bool = typer.Option(
         False, "--save", help="Update the tables in the book (chapters/measured/)."
     ),

@@ -1,10 +1,6 @@
 """The command for mutation testing."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP006, UP035, UP045
 from __future__ import annotations
-
-from typing import List, Optional
 
 import typer
 
@@ -15,28 +11,28 @@ from book.common.refusal import Refusal
 @command()
 def mutants(
     seed: int = typer.Option(1, "--seed", min=0, help="Seed of the sample."),
-    count: Optional[int] = typer.Option(
+    count: int | None = typer.Option(
         None, "--count", min=1, max=4000, help="Number of mutants in a new sample. Default: 100."
     ),
-    at_least: Optional[int] = typer.Option(
+    at_least: int | None = typer.Option(
         None, "--at-least", min=0, help="Minimum number of mutants per module in a new sample."
     ),
-    modules: Optional[List[str]] = typer.Option(
+    modules: list[str] | None = typer.Option(
         None, "--module", metavar="NAME", help="Use only this module's mutants. May be repeated."
     ),
-    operator: Optional[str] = typer.Option(
+    operator: str | None = typer.Option(
         None, "--operator", metavar="NAME", help="Draw a new sample with only this operator."
     ),
     explained: bool = typer.Option(
         False, "--explained", help="Draw a new sample from the functions that the chapters explain."
     ),
-    only: Optional[List[str]] = typer.Option(
+    only: list[str] | None = typer.Option(
         None, "--only", metavar="ID", help="Run this mutant; fail if it survives. May be repeated."
     ),
     survivors: bool = typer.Option(
         False, "--survivors", help="Use only the mutants that the last run did not kill."
     ),
-    tests: Optional[List[str]] = typer.Option(
+    tests: list[str] | None = typer.Option(
         None,
         "--tests",
         metavar="FILE",

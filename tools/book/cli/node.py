@@ -1,11 +1,8 @@
 """The commands that run the node, benchmark it and test it under faults."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP006, UP035, UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import List, Optional
 
 import typer
 
@@ -19,7 +16,7 @@ command = panel("The node")
 @command()
 def cluster(
     nodes: int = typer.Option(3, "--nodes", min=1, max=7, help="Number of cluster members."),
-    folder: Optional[Path] = typer.Option(
+    folder: Path | None = typer.Option(
         None,
         "--dir",
         metavar="DIR",
@@ -27,7 +24,7 @@ def cluster(
         help="Directory for the members' data, which the next run reuses. Default: "
         "practice/cluster, or practice/cluster-etcd with --etcd.",
     ),
-    port: Optional[int] = PAGE_PORT,
+    port: int | None = PAGE_PORT,
     first: int = CLIENT_PORT,
     etcd: bool = typer.Option(
         False, "--etcd", help="Run raftetcd, which works with etcdctl, instead of raftkv."
@@ -37,7 +34,7 @@ def cluster(
         "--optimised",
         help="Use an optimised build, for benchmarks. The first build takes several minutes.",
     ),
-    migrate: Optional[str] = typer.Option(
+    migrate: str | None = typer.Option(
         None,
         "--migrate",
         metavar="VERSION",
@@ -65,7 +62,7 @@ def cluster(
 
 @command()
 def shell(
-    words: Optional[List[str]] = typer.Argument(
+    words: list[str] | None = typer.Argument(
         None,
         metavar="[CHAPTER] [-- FLAGS]",
         show_default=False,
@@ -76,10 +73,10 @@ def shell(
     join_etcd: bool = typer.Option(
         False, "--join-etcd", help="Start with stock etcd. Members that you add run our server."
     ),
-    tree: Optional[Path] = typer.Option(
+    tree: Path | None = typer.Option(
         None, "--tree", metavar="DIR", show_default=False, help="Build the server from your tree."
     ),
-    program: Optional[Path] = typer.Option(
+    program: Path | None = typer.Option(
         None, "--program", metavar="FILE", show_default=False, help="Run this built server."
     ),
 ) -> None:
@@ -110,7 +107,7 @@ def endure(
     robustness: bool = typer.Option(
         False, "--robustness", help="Run etcd's robustness test suite against raftetcd. Needs Go."
     ),
-    mixed: Optional[str] = typer.Option(
+    mixed: str | None = typer.Option(
         None,
         "--mixed",
         metavar="VERSION",
@@ -118,7 +115,7 @@ def endure(
         help="Test a cluster of raftetcd and etcd 3.4, 3.5, 3.6 or 3.7. Versions after 3.4 need "
         "Go.",
     ),
-    count: Optional[int] = typer.Option(
+    count: int | None = typer.Option(
         None,
         "--etcd-members",
         min=1,
@@ -162,7 +159,7 @@ def simulate(
     events: int = typer.Option(
         3000, "--events", min=1, help="Number of events per seed before fault injection stops."
     ),
-    jobs: Optional[int] = typer.Option(
+    jobs: int | None = typer.Option(
         None,
         "--jobs",
         min=1,
@@ -172,14 +169,14 @@ def simulate(
     as_json: bool = typer.Option(
         False, "--json", help="Print the totals as one line of JSON, which --total can read."
     ),
-    total: Optional[Path] = typer.Option(
+    total: Path | None = typer.Option(
         None,
         "--total",
         metavar="FILE",
         show_default=False,
         help="Add up the lines of --json output in FILE instead of simulating.",
     ),
-    trace: Optional[Path] = typer.Option(
+    trace: Path | None = typer.Option(
         None,
         "--trace",
         metavar="FILE",
@@ -217,7 +214,7 @@ def explore(
     preemptions: int = typer.Option(
         2, "--preemptions", min=0, max=9, help="Maximum number of preemptions in one interleaving."
     ),
-    svg: Optional[Path] = typer.Option(
+    svg: Path | None = typer.Option(
         None,
         "--svg",
         metavar="OUT.svg",
@@ -259,7 +256,7 @@ def conformance(
     save: bool = typer.Option(
         False, "--save", help="With --api or --e2e: update the results table in the book."
     ),
-    mixed: Optional[str] = typer.Option(
+    mixed: str | None = typer.Option(
         None,
         "--mixed",
         metavar="VERSION",
@@ -267,21 +264,21 @@ def conformance(
         help="Send generated requests to a cluster of raftetcd and this etcd (3.4 to 3.7) instead, "
         "and compare the members.",
     ),
-    replay: Optional[Path] = typer.Option(
+    replay: Path | None = typer.Option(
         None,
         "--replay",
         metavar="FILE",
         show_default=False,
         help="With --mixed: send the requests that a failed run has saved in FILE.",
     ),
-    program: Optional[Path] = typer.Option(
+    program: Path | None = typer.Option(
         None,
         "--program",
         metavar="FILE",
         show_default=False,
         help="With --mixed: the raftetcd to test. Default: build the last stage.",
     ),
-    etcd_program: Optional[Path] = typer.Option(
+    etcd_program: Path | None = typer.Option(
         None,
         "--etcd-program",
         metavar="FILE",
@@ -318,27 +315,27 @@ def conformance(
 
 @command()
 def traces(
-    seeds: Optional[str] = typer.Argument(
+    seeds: str | None = typer.Argument(
         None,
         metavar="[SEEDS]",
         show_default=False,
         help="Seeds whose traces to validate: one seed, such as 7, or a range. Default: 1..5.",
     ),
-    file: Optional[Path] = typer.Option(
+    file: Path | None = typer.Option(
         None,
         "--file",
         metavar="FILE",
         show_default=False,
         help="Validate the trace in FILE instead, in the format of etcd's state_trace.go.",
     ),
-    lines: Optional[int] = typer.Option(
+    lines: int | None = typer.Option(
         None,
         "--lines",
         min=1,
         show_default=False,
         help="Number of lines to validate per trace. Default: 300 of a seed, and all of a file.",
     ),
-    jobs: Optional[int] = typer.Option(
+    jobs: int | None = typer.Option(
         None,
         "--jobs",
         min=1,
@@ -348,7 +345,7 @@ def traces(
     timeout: int = typer.Option(
         600, "--timeout", min=1, help="Seconds after which TLC is stopped on one trace."
     ),
-    jar: Optional[Path] = typer.Option(
+    jar: Path | None = typer.Option(
         None,
         "--jar",
         metavar="FILE",
@@ -416,7 +413,7 @@ def bugs(
 
 @command()
 def bench(
-    name: Optional[str] = typer.Argument(
+    name: str | None = typer.Argument(
         None,
         metavar="[NAME]",
         show_default=False,
@@ -427,7 +424,7 @@ def bench(
     save: bool = typer.Option(
         False, "--save", help="Update the results tables in the book (chapters/measured/)."
     ),
-    beside: Optional[str] = typer.Option(
+    beside: str | None = typer.Option(
         None,
         "--beside",
         metavar="RELEASE|FILE",

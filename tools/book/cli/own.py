@@ -1,11 +1,8 @@
 """The `./book own` commands, with which readers implement the node in their own source tree."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import Optional
 
 import typer
 
@@ -34,7 +31,7 @@ IN = typer.Option(
 
 @own.command("start")
 def own_start(
-    directory: Optional[Path] = typer.Argument(
+    directory: Path | None = typer.Argument(
         None,
         metavar="[DIR]",
         show_default=False,
@@ -63,7 +60,7 @@ def own_start(
 
 @own.command("next")
 def own_next(
-    path: Optional[Path] = IN,
+    path: Path | None = IN,
     anyway: bool = typer.Option(False, "--anyway", help="Advance even if tests fail."),
 ) -> None:
     """Advance your tree to the next stage, keeping the code that you wrote."""
@@ -74,7 +71,7 @@ def own_next(
 
 
 @own.command("update")
-def own_update(path: Optional[Path] = IN) -> None:
+def own_update(path: Path | None = IN) -> None:
     """Merge the changes of a newer book into your tree, without advancing it."""
     from book.own import commands, folder
 
@@ -84,7 +81,7 @@ def own_update(path: Optional[Path] = IN) -> None:
 
 @own.command("check")
 def own_check(
-    path: Optional[Path] = IN,
+    path: Path | None = IN,
     everything: bool = typer.Option(
         False, "--all", help="Run the tests of all stages so far, in all modules."
     ),
@@ -100,9 +97,7 @@ def own_check(
 
 
 @own.command("run")
-def own_run(
-    path: Optional[Path] = IN, port: Optional[int] = PAGE_PORT, first: int = CLIENT_PORT
-) -> None:
+def own_run(path: Path | None = IN, port: int | None = PAGE_PORT, first: int = CLIENT_PORT) -> None:
     """Run your tree as three processes, with a web page to watch them. Works from ELECTION on."""
     from book.own import commands, folder
 
@@ -117,7 +112,7 @@ def own_diff(
         metavar="[SYMBOL]",
         help="Function to compare line by line. Default: list all differences.",
     ),
-    path: Optional[Path] = IN,
+    path: Path | None = IN,
 ) -> None:
     """Show how your code differs from the book's."""
     from book.own import commands, folder
@@ -131,7 +126,7 @@ def own_give(
     symbol: str = typer.Argument(
         ..., metavar="SYMBOL", show_default=False, help="Name of a function, a class or a file."
     ),
-    path: Optional[Path] = IN,
+    path: Path | None = IN,
 ) -> None:
     """Copy the book's version of a function, class or file. `status` lists what you copied."""
     from book.own import commands, folder
@@ -141,7 +136,7 @@ def own_give(
 
 
 @own.command("status")
-def own_status(path: Optional[Path] = IN) -> None:
+def own_status(path: Path | None = IN) -> None:
     """Show the current stage, the functions left to write, and the code copied from the book."""
     from book.own import commands, folder
 
@@ -151,7 +146,7 @@ def own_status(path: Optional[Path] = IN) -> None:
 
 @own.command("mark")
 def own_mark(
-    directory: Optional[Path] = typer.Argument(
+    directory: Path | None = typer.Argument(
         None,
         metavar="[DIR]",
         show_default=False,
@@ -167,7 +162,7 @@ def own_mark(
         metavar="STAGE",
         help="Also count the tests of earlier stages, starting at this stage.",
     ),
-    baseline: Optional[str] = typer.Option(
+    baseline: str | None = typer.Option(
         None,
         "--baseline",
         metavar="STAGE",
@@ -184,17 +179,17 @@ def own_mark(
         metavar="SEEDS",
         help="Seeds for fault injection: a count, or a range such as 501..600. Default: 100.",
     ),
-    seed: Optional[int] = typer.Option(
+    seed: int | None = typer.Option(
         None, "--seed", min=1, show_default=False, help="Replay only this seed and show its output."
     ),
-    submissions: Optional[Path] = typer.Option(
+    submissions: Path | None = typer.Option(
         None,
         "--submissions",
         metavar="DIR",
         show_default=False,
         help="Grade a class. DIR contains one folder, zip or tar file per student.",
     ),
-    out: Optional[Path] = typer.Option(
+    out: Path | None = typer.Option(
         None,
         "--out",
         metavar="DIR",

@@ -1,11 +1,8 @@
 """The commands for teachers: handouts, grading, exams and quizzes."""
 
-# Debian's typer reads Optional[List[str]], and does not yet read list[str] | None.
-# ruff: noqa: UP006, UP035, UP045
 from __future__ import annotations
 
 from pathlib import Path
-from typing import List, Optional
 
 import typer
 
@@ -56,7 +53,7 @@ def handout(
 
 @command()
 def grade(
-    exercises: Optional[List[str]] = typer.Argument(
+    exercises: list[str] | None = typer.Argument(
         None,
         metavar="[EXERCISE]...",
         show_default=False,
@@ -68,35 +65,35 @@ def grade(
         metavar="FORMAT",
         help="Output format: table, gradescope (results.json), junit (results.xml) or github.",
     ),
-    out: Optional[Path] = typer.Option(
+    out: Path | None = typer.Option(
         None,
         "--out",
         show_default=False,
         help="Write the results to this file (with --submissions, to this directory) instead of "
         "the default location.",
     ),
-    hidden: Optional[Path] = typer.Option(
+    hidden: Path | None = typer.Option(
         None,
         "--hidden",
         metavar="DIR",
         show_default=False,
         help="Directory of hidden tests, laid out as CHAPTER/EXERCISE/test.cpp.",
     ),
-    submissions: Optional[Path] = typer.Option(
+    submissions: Path | None = typer.Option(
         None,
         "--submissions",
         metavar="DIR",
         show_default=False,
         help="Grade a class. DIR contains one folder, zip or tar file per student.",
     ),
-    course: Optional[Path] = typer.Option(
+    course: Path | None = typer.Option(
         None,
         "--course",
         metavar="FILE",
         show_default=False,
         help="With --submissions: the course.toml file that sets exercises, points and deadlines.",
     ),
-    jobs: Optional[int] = typer.Option(
+    jobs: int | None = typer.Option(
         None,
         "--jobs",
         min=1,
@@ -104,7 +101,7 @@ def grade(
         help="With --submissions: number of submissions to grade in parallel. Default: one per "
         "CPU.",
     ),
-    moodle: Optional[Path] = typer.Option(
+    moodle: Path | None = typer.Option(
         None,
         "--moodle",
         metavar="FILE",
@@ -117,7 +114,7 @@ def grade(
         help="With --moodle: also replace marks that were set by hand and feedback that was "
         "edited. review.csv lists every replaced mark.",
     ),
-    mark: Optional[List[str]] = typer.Option(
+    mark: list[str] | None = typer.Option(
         None,
         "--mark",
         metavar="NAME=POINTS",
@@ -125,7 +122,7 @@ def grade(
         help="With --submissions: set a submission's total by hand, which releases a withheld "
         "mark. Can be repeated.",
     ),
-    similarity: Optional[Path] = typer.Option(
+    similarity: Path | None = typer.Option(
         None,
         "--similarity",
         metavar="DIR",
@@ -172,7 +169,7 @@ def exam(
     directory: Path = typer.Argument(
         ..., metavar="DIR", show_default=False, help="Directory to write to; must be new or empty."
     ),
-    questions: Optional[List[str]] = typer.Argument(
+    questions: list[str] | None = typer.Argument(
         None,
         metavar="[QUESTION]...",
         show_default=False,
@@ -182,7 +179,7 @@ def exam(
         1, "--seed", min=0, help="Random seed that selects the questions and the numbers in them."
     ),
     count: int = typer.Option(6, "--count", min=1, help="Number of questions to select at random."),
-    chapters: Optional[List[str]] = typer.Option(
+    chapters: list[str] | None = typer.Option(
         None,
         "--chapter",
         metavar="CHAPTER",
@@ -200,7 +197,7 @@ def exam(
 
 @command()
 def quiz(
-    chapters: Optional[List[str]] = typer.Argument(
+    chapters: list[str] | None = typer.Argument(
         None,
         metavar="[CHAPTER]...",
         show_default=False,
@@ -254,13 +251,13 @@ def incidents(
     directory: Path = typer.Argument(
         ..., metavar="DIR", show_default=False, help="Directory to write to; must be new or empty."
     ),
-    names: Optional[List[str]] = typer.Argument(
+    names: list[str] | None = typer.Argument(
         None,
         metavar="[INCIDENT]...",
         show_default=False,
         help="Names of the incidents to include. Default: all.",
     ),
-    through: Optional[str] = typer.Option(
+    through: str | None = typer.Option(
         None,
         "--through",
         metavar="CHAPTER",
