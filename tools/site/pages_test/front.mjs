@@ -52,7 +52,7 @@ async function killed({ open, sideways }, [width, height]) {
 async function byKeyboard({ open }) {
   const { page, close } = await open(PAGE, { reducedMotion: "no-preference" });
   const words = () => page.evaluate(() => document.activeElement.textContent);
-  await page.locator(".skip-link").focus();
+  await page.getByRole("link", { name: /^Skip to/ }).focus(); // fails if there are two
   await page.keyboard.press("Enter");
   for (let i = 0; i < 20 && (await words()) !== "Crash"; i += 1) await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");

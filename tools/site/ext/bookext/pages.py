@@ -1,6 +1,4 @@
-"""Last touches on pages that others made: the chapter's opening, the drawn map, the theme's own
-style sheet.
-"""
+"""Last touches on pages that others made: the chapter's opening, the drawn map, long names."""
 
 import re
 from pathlib import Path
@@ -13,11 +11,6 @@ from bookext.nodes import raw
 from weave.digests import digest_of_files
 from weave.sphinx_ext import base
 
-RESET = (
-    "html{line-height:1.15;-webkit-text-size-adjust:100%}body{margin:0}main{display:block}a{background-color:transparent}"
-    "button,input{font-family:inherit;font-size:100%;line-height:1.15;margin:0}button{text-transform:none;-webkit-appearance:button}"
-    "img{border-style:none}[type=search]{-webkit-appearance:textfield;outline-offset:-2px}summary{display:list-item}"
-)
 LONG = re.compile(
     r'(?<=<span class="pre">)(?:[A-Z]\w+\.[A-Z]\w+|Test[A-Z]\w+|[\w.-]+/[\w./-]+)(?=</span>)'
 )  # the name of a test; a path
@@ -71,28 +64,6 @@ def drawn_map(app, doctree):
         )
 
 
-def theme_files(app, exception):
-    """Mends Debian's Furo, which is not bundled: a style sheet imported by an address that exists
-    only on a Debian web server, and a script that imports another though pages load it as a plain
-    one.
-    """
-    static = Path(app.outdir) / "_static"
-    if exception is not None or not static.is_dir():
-        return
-    for path in (static / "styles").glob("furo*.css"):
-        text = path.read_text(encoding="utf-8")
-        mended = re.sub(r"@import url\(/[^)]*\);", RESET, text)
-        if mended != text:
-            path.write_text(mended, encoding="utf-8")
-    script = static / "scripts" / "furo.js"
-    if script.exists():
-        text = script.read_text(encoding="utf-8")
-        first = re.match(r'import (?:\* as )?(\w+) from "\./([\w.-]+)";\n', text)
-        if first:
-            other = (script.parent / first[2]).read_text(encoding="utf-8")
-            script.write_text(f"{other}\n{text[first.end() :]}", encoding="utf-8")
-
-
 def breakable(app, pagename, templatename, context, doctree):
     """The name of a test, and a path, may go on in the next line, at a word."""
     if "body" in context:
@@ -117,6 +88,5 @@ def setup(app):
     app.add_config_value("book_static", digest_of_files(copied, tools), "html")
     app.connect("doctree-read", chapter_opening)
     app.connect("doctree-read", drawn_map)
-    app.connect("build-finished", theme_files, priority=100)
     app.connect("html-page-context", breakable)
     app.connect("html-page-context", navigation, priority=900)

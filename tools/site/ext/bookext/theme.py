@@ -56,9 +56,7 @@ def _furo(page):
 
 
 def furo_options():
-    """html_theme_options: Furo writes these variables for light, dark and auto, whichever its
-    version.
-    """
+    """html_theme_options: Furo writes these variables for light, dark and auto."""
     fonts = {"font-stack": SANS, "font-stack--headings": SERIF, "font-stack--monospace": MONO}
     return {
         "light_css_variables": {**fonts, **_furo(PAGE_LIGHT), **PAGE_LIGHT, **PICTURE_LIGHT},

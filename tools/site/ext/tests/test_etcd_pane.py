@@ -47,7 +47,7 @@ SERVER = "package server\n" + "\n" * 200 + "func serve() { <-mailbox }\n"
 CONF = f"""
 import sys
 sys.path[:0] = [{str(EXTENSIONS)!r}, {str(ROOT / "tools")!r}]
-from bookext import pages, theme
+from bookext import theme
 extensions = ["weave.sphinx_ext", "bookext.nodes", "bookext.etcd_index", "bookext.etcd_pane"]
 weave_root = {str(ROOT)!r}
 weave_source_pages = False
@@ -58,8 +58,6 @@ html_static_path = [{str(ROOT / "tools/site/static")!r}]
 html_css_files = ["fonts.css", "book.css"]
 pygments_style = "bookext.code_style.Light"
 pygments_dark_style = "bookext.code_style.Dark"
-def setup(app):
-    app.connect("build-finished", pages.theme_files)
 """
 CHAPTER = """
 The front door
