@@ -95,14 +95,22 @@ void answerAll(std::vector<HttpCall>& calls, server::Server& server,
 #if STAGE >= API
 // Proposes `together`, which has one change for each call, and waits until it is applied.
 // A call whose client leaves before the event loop takes the entry is removed from both.
+// Between two offers, the departed calls in `queued` are freed too.
 base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& server,
                                      Store& store, Request& together,
-                                     std::vector<HttpCall>& calls) {
+                                     std::vector<HttpCall>& calls,
+                                     Batcher<HttpCall>& queued) {
   const auto isDeparted = [&](const HttpCall& call) {
     return raftdaemon::hasLeft(call.request(), server);
   };
   const auto isWanted = [&] { return std::ranges::none_of(calls, isDeparted); };
+  bool wasOffered = false;
   const auto currentEntry = [&]() -> std::optional<std::string> {
+    if (std::exchange(wasOffered, true)) {
+      for (HttpCall& call : queued.extract(isDeparted)) {
+        call.answer(raftnet::responseFor(base::Errc::Canceled));
+      }
+    }
     for (auto i = std::ssize(calls); i-- > 0;) {
       const auto call = calls.begin() + i;
       if (!isDeparted(*call)) continue;
@@ -123,12 +131,19 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
 #endif
 Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
   const auto ids = std::make_shared<server::RequestIds>(server.status().id);
+#if STAGE >= API
+  // A plain pointer is safe, because the queue's destructor waits for its workers.
+  const auto queue = std::make_shared<Batcher<HttpCall>*>();
+  const auto write = [&server, &store, ids, queue](std::vector<HttpCall> calls) {
+#else
   const auto write = [&server, &store, ids](std::vector<HttpCall> calls) {
+#endif
     const raftnet::Deadline deadline(calls.front().request());
     Request together{.id = ids->next()};
     for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
 #if STAGE >= API
-    const auto applied = offerChanges(deadline.ctx, server, store, together, calls);
+    const auto applied =
+        offerChanges(deadline.ctx, server, store, together, calls, **queue);
 #else
     const auto applied =
         server::proposeAndWait(deadline.ctx, server, store.applied, together.id,
@@ -137,7 +152,13 @@ Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
     answerAll(calls, server,
               [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
   };
+#if STAGE >= API
+  Queue writers = newBatchingQueue(pool, WorkClass::Consensus, write);
+  *queue = writers.get();
+  return writers;
+#else
   return newBatchingQueue(pool, WorkClass::Consensus, write);
+#endif
 }
 
 Queue newReaders(const Pool& pool, server::Server& server, Store& store) {
