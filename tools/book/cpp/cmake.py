@@ -14,7 +14,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from book.common import process
-from book.common.paths import BUILD
+from book.common.paths import BUILD, ROOT
 from book.cpp import headers, includes
 from weave.files import write_if_changed
 from weave.locks import exclusive
@@ -105,13 +105,15 @@ def options(
     plain: bool = False,
     at_once: bool = True,
     batch: int = 0,
+    other_standard: str = "",
 ) -> list[str]:
     """What CMake is told about a build. `flags` stand in for the kind's own. The files
     `alone` change often, and are not compiled with the rest of their room. Programs of tests are
     made of all of them, or of the files `only_tests`. Headers are `precompiled` where many programs
     follow; one that somebody waits for takes them if they are there. Without `at_once`, each source
     is compiled by itself; a `plain` build does so without precompiled headers, too, as a reader's
-    own does. A `batch` above 0 limits the number of sources in one translation unit.
+    own does. A `batch` above 0 limits the number of sources in one translation unit. A tree
+    with an `other_standard` of C++ gets its own precompiled headers, because clang rejects others.
     """
     flags = flags or FLAGS[kind]
     if not (compiler or toolchain) and kind == "Debug":
@@ -143,7 +145,7 @@ def options(
     if compiler:
         # By its whole path: when this seems to have changed, CMake forgets the rest.
         given.append(f"-DCMAKE_CXX_COMPILER={shutil.which(compiler) or compiler}")
-    how = f"{compiler} {kind} {flags} {sanitize}"
+    how = f"{compiler} {kind} {flags} {sanitize}{other_standard}"
     before = None if plain else headers.folder(how)
     if before and (precompiled or headers.are_compiled(before)):
         given.append(f"-DBOOK_HEADERS={before}")
@@ -169,7 +171,7 @@ def configure(
     """Runs CMake unless the build directory is configured in just this way already. Without
     `tests`, none will be compiled there. With a `target`, or several separated by spaces, only
     their headers are precompiled. A changed `key` makes CMake start from an empty directory."""
-    given = options(**how)  # type: ignore[arg-type]
+    given = options(other_standard=_other_standard(tree), **how)  # type: ignore[arg-type]
     rules = Path(str(how["toolchain"])).read_text() if how.get("toolchain") else ""
     rules += key
     with _alone(build):
@@ -180,6 +182,18 @@ def configure(
         if done.ok and before:
             headers.precompile(build, Path(before[0]), cache_env(), tests, target)
     return done
+
+
+def _other_standard(tree: Path) -> str:
+    """Returns the tree's C++ standard if it is not the book's, as in an earlier release's tree."""
+
+    def standard_of(folder: Path) -> str:
+        path = folder / "CMakeLists.txt"
+        text = path.read_bytes() if path.exists() else b""
+        found = re.search(rb"CMAKE_CXX_STANDARD\s+(\d+)", text)
+        return found[1].decode() if found else ""
+
+    return "" if (standard := standard_of(tree)) == standard_of(ROOT) else standard
 
 
 def _configure(command: list[str], tree: Path, build: Path, rules: str) -> process.Done:

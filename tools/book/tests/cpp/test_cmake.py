@@ -7,7 +7,7 @@ import shutil
 import pytest
 
 from book.checks import display
-from book.cpp import cmake
+from book.cpp import cmake, headers
 
 
 @pytest.fixture
@@ -70,3 +70,24 @@ def test_a_long_error_in_a_template_keeps_the_line_that_uses_it():
     use = "mine.cpp:4:2:   required from here"
     lines = [use, "a.hpp:3:1: error: wrong", *["a.hpp:2:1: note: candidate"] * 200]
     assert use in cmake.error_excerpt("\n".join(lines))
+
+
+def test_a_tree_with_another_standard_leaves_the_shared_headers_usable(tmp_path, monkeypatch):
+    if not cmake.quick_compiler() or not shutil.which("ninja"):
+        pytest.skip("clang or ninja is not installed")
+    monkeypatch.setattr(headers, "CACHE_DIR", tmp_path / "headers")
+    monkeypatch.setattr(headers, "HEADERS", {"pure.hpp": ("cstddef",)})
+    for standard in (23, 20):  # trees of releases before 1.8.0 use C++20
+        tree = tmp_path / str(standard)
+        tree.mkdir()
+        (tree / "a.cpp").write_text("std::size_t size;\n")
+        (tree / "CMakeLists.txt").write_text(
+            "cmake_minimum_required(VERSION 3.21)\nproject(a CXX)\n"
+            f"set(CMAKE_CXX_STANDARD {standard})\nset(CMAKE_EXPORT_COMPILE_COMMANDS ON)\n"
+            "add_library(a a.cpp)\n"
+            "target_compile_options(a PRIVATE -include ${BOOK_HEADERS}/pure.hpp)\n"
+        )
+        assert cmake.configure(tree, tree / "b", at_once=False).ok
+    for standard in (23, 20):
+        done = cmake.build(tmp_path / str(standard) / "b")
+        assert done.ok, done.output
