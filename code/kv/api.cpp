@@ -128,38 +128,39 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
   return isRejected ? Error(base::Errc::ProposalDropped) : applied;  // the API's text
 }
 
-#endif
 Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
   const auto ids = std::make_shared<server::RequestIds>(server.status().id);
-#if STAGE >= API
   // A plain pointer is safe, because the queue's destructor waits for its workers.
   const auto queue = std::make_shared<Batcher<HttpCall>*>();
   const auto write = [&server, &store, ids, queue](std::vector<HttpCall> calls) {
-#else
-  const auto write = [&server, &store, ids](std::vector<HttpCall> calls) {
-#endif
     const raftnet::Deadline deadline(calls.front().request());
     Request together{.id = ids->next()};
     for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
-#if STAGE >= API
     const auto applied =
         offerChanges(deadline.ctx, server, store, together, calls, **queue);
-#else
-    const auto applied =
-        server::proposeAndWait(deadline.ctx, server, store.applied, together.id,
-                               together.encode(server.format()));
-#endif
     answerAll(calls, server,
               [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
   };
-#if STAGE >= API
   Queue writers = newBatchingQueue(pool, WorkClass::Consensus, write);
   *queue = writers.get();
   return writers;
-#else
-  return newBatchingQueue(pool, WorkClass::Consensus, write);
-#endif
 }
+#else
+Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
+  const auto ids = std::make_shared<server::RequestIds>(server.status().id);
+  const auto write = [&server, &store, ids](std::vector<HttpCall> calls) {
+    const raftnet::Deadline deadline(calls.front().request());
+    Request together{.id = ids->next()};
+    for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
+    const auto applied =
+        server::proposeAndWait(deadline.ctx, server, store.applied, together.id,
+                               together.encode(server.format()));
+    answerAll(calls, server,
+              [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
+  };
+  return newBatchingQueue(pool, WorkClass::Consensus, write);
+}
+#endif
 
 Queue newReaders(const Pool& pool, server::Server& server, Store& store) {
   const auto read = [&server, &store](std::vector<HttpCall> calls) {
