@@ -95,22 +95,14 @@ void answerAll(std::vector<HttpCall>& calls, server::Server& server,
 #if STAGE >= API
 // Proposes `together`, which has one change for each call, and waits until it is applied.
 // A call whose client leaves before the event loop takes the entry is removed from both.
-// Between two offers, the departed calls in `queued` are freed too.
 base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& server,
                                      Store& store, Request& together,
-                                     std::vector<HttpCall>& calls,
-                                     Batcher<HttpCall>& queued) {
+                                     std::vector<HttpCall>& calls) {
   const auto isDeparted = [&](const HttpCall& call) {
     return raftdaemon::hasLeft(call.request(), server);
   };
   const auto isWanted = [&] { return std::ranges::none_of(calls, isDeparted); };
-  bool wasOffered = false;
   const auto currentEntry = [&]() -> std::optional<std::string> {
-    if (std::exchange(wasOffered, true)) {
-      for (HttpCall& call : queued.extract(isDeparted)) {
-        call.answer(raftnet::responseFor(base::Errc::Canceled));
-      }
-    }
     for (auto i = std::ssize(calls); i-- > 0;) {
       const auto call = calls.begin() + i;
       if (!isDeparted(*call)) continue;
@@ -128,39 +120,25 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
   return isRejected ? Error(base::Errc::ProposalDropped) : applied;  // the API's text
 }
 
-Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
-  const auto ids = std::make_shared<server::RequestIds>(server.status().id);
-  // A plain pointer is safe, because the queue's destructor waits for its workers.
-  const auto queue = std::make_shared<Batcher<HttpCall>*>();
-  const auto write = [&server, &store, ids, queue](std::vector<HttpCall> calls) {
-    const raftnet::Deadline deadline(calls.front().request());
-    Request together{.id = ids->next()};
-    for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
-    const auto applied =
-        offerChanges(deadline.ctx, server, store, together, calls, **queue);
-    answerAll(calls, server,
-              [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
-  };
-  Queue writers = newBatchingQueue(pool, WorkClass::Consensus, write);
-  *queue = writers.get();
-  return writers;
-}
-#else
+#endif
 Queue newWriters(const Pool& pool, server::Server& server, Store& store) {
   const auto ids = std::make_shared<server::RequestIds>(server.status().id);
   const auto write = [&server, &store, ids](std::vector<HttpCall> calls) {
     const raftnet::Deadline deadline(calls.front().request());
     Request together{.id = ids->next()};
     for (HttpCall& call : calls) together.changes.push_back(changeIn(call.request()));
+#if STAGE >= API
+    const auto applied = offerChanges(deadline.ctx, server, store, together, calls);
+#else
     const auto applied =
         server::proposeAndWait(deadline.ctx, server, store.applied, together.id,
                                together.encode(server.format()));
+#endif
     answerAll(calls, server,
               [&](HttpRequest&) { return raftnet::responseFor(applied.error()); });
   };
   return newBatchingQueue(pool, WorkClass::Consensus, write);
 }
-#endif
 
 Queue newReaders(const Pool& pool, server::Server& server, Store& store) {
   const auto read = [&server, &store](std::vector<HttpCall> calls) {

@@ -102,15 +102,6 @@ TEST_F(DepartedClients, LoseTheirWritesButTheRestOfTheBatchIsApplied) {
   EXPECT_FALSE(store.get("departing") || store.get("blocker"));
 }
 
-TEST_F(DepartedClients, AreFreedWhileAllWorkersWaitForOtherClients) {
-  std::array<int, 8> waiting{};
-  for (int& each : waiting) each = send("PUT /kv/waiting", std::string(1U << 20U, 'w'));
-  EXPECT_EQ(leave(send("PUT /kv/departing")), "503");
-  elect();
-  for (const int each : waiting) EXPECT_EQ(statusAt(each), "204");
-  EXPECT_FALSE(store.get("departing"));
-}
-
 TEST_F(DepartedClients, LoseTheirMembershipChange) {
   const int operatorSocket =
       send("POST /members", R"({"peerURLs": ["http://127.0.0.1:2"], "isLearner": true})");
