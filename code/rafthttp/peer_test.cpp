@@ -23,8 +23,8 @@ class Silent {
  public:
   Silent() {
     auto server = newServer({});
-    const auto wait = [this](const httplib::Request&, httplib::Response&) {
-      ++called;
+    const auto wait = [this](const httplib::Request& request, httplib::Response&) {
+      if (request.method == "POST") ++posts;
       (void)over_.recv();
     };
     server->Get(".*", wait).Post(".*", wait);
@@ -35,7 +35,7 @@ class Silent {
     return "http://127.0.0.1:" + std::to_string(listener_->port());
   }
 
-  std::atomic<int> called = 0;
+  std::atomic<int> posts = 0;
 
  private:
   const csp::Channel<csp::Unit> over_ = csp::Channel<csp::Unit>::make();
@@ -58,7 +58,7 @@ TEST_F(PeerOfOne, ReportsEveryQueuedSnapshotWhenDestroyed) {
   const Silent there;
   auto pipeline = std::make_unique<Pipeline>(config, heard, 2, std::vector{there.url()});
   for (int i = 0; i < 60; ++i) pipeline->messages().send(to2(MessageType::MsgSnap));
-  ASSERT_TRUE(eventually([&] { return there.called == 4; }));
+  ASSERT_TRUE(eventually([&] { return there.posts == 4; }));
   pipeline.reset();
   EXPECT_EQ(heard.snapshots.size(), 60U);
   while (heard.snapshots.size() > 0) {
@@ -81,6 +81,9 @@ TEST_F(PeerOfOne, StopsPromptlyInAnyPhaseOfARequest) {
 TEST_F(PeerOfOne, ReportsASnapshotThatFindsTheQueueFull) {
   const Silent there;
   const auto peer = peerAt(there.url());
+  // Occupy all four connections first: an idle one would free a place in the queue.
+  for (int i = 0; i < 4; ++i) peer->send(to2(MessageType::MsgSnap));
+  ASSERT_TRUE(eventually([&] { return there.posts == 4; }));
   while (heard.unreachable == 0) peer->send(to2(MessageType::MsgHeartbeat));
   EXPECT_EQ(heard.snapshots.size(), 0U);
   peer->send(to2(MessageType::MsgSnap));
