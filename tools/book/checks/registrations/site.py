@@ -178,7 +178,6 @@ def of_pages() -> list[Check]:
             "the site works in Safari's engine, and its styles do not freeze a chapter",
             pages.webkit,
             (*BOOK, "locale"),
-            depth=Depth.DEEP,
             needs=("complete-site",),
             tools="webkit",
             has_tests=True,
@@ -188,7 +187,6 @@ def of_pages() -> list[Check]:
             "every command and mode of ./book runs as a process, or its programs compile",
             python_tests.commands,
             (*BOOK, "locale", "book"),
-            depth=Depth.DEEP,
             needs=(LAST_BUILD,),
             after=("complete-site", "webkit", "traces"),  # which use the commands' folders
             tools="commands",
