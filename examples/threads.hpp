@@ -40,6 +40,8 @@ inline std::optional<std::string> blockedThreads() {
     if (call != std::to_string(SYS_futex)) return std::nullopt;
     std::ifstream status(task.path() / "status");
     for (std::string line; std::getline(status, line);) {
+      // Linux still shows the system call while another core completes a wake-up.
+      if (line.starts_with("State:") && !line.ends_with("(sleeping)")) return {};
       if (line.find("ctxt_switches") != line.npos) all += id + line + "\n";
     }
   }
