@@ -35,7 +35,8 @@ jobs:
       - run: .ci/forbid-skips .ci/run
       - run: >-
           .ci/forbid-skips ./book test --only prompt-terminal --only prompt-etcdctl
-          --only etcd-stack --only etcd-recovery --only webkit --only commands
+          --only etcd-stack --only etcd-recovery
+          --only compiler --only listings --only complete-site --only webkit --only commands
       - if: always()
         run: df -h .
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source

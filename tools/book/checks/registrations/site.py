@@ -64,7 +64,6 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             compiler.check,
             TREE + WEAVE + PAGES_COMPILER,
             after=("book",),  # which copies the files that it writes
-            depth=Depth.DEEP,
         ),
         long_check(
             "compiled",
@@ -127,7 +126,6 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "the tests that a chapter runs in the page pass, and catch its deliberate bugs",
             listings.check,
             (*TREE, *WEAVE, "chapters", *PAGES_COMPILER),
-            depth=Depth.DEEP,
             needs=("compiler",),
         ),
     ]
@@ -170,7 +168,6 @@ def of_pages() -> list[Check]:
             "./book read --no-serve builds both languages and everything that the pages load",
             complete_site.check,
             (*BOOK, "locale", "book"),
-            depth=Depth.DEEP,
             needs=("book", "compiler"),
         ),
         long_check(

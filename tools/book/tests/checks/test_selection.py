@@ -62,7 +62,7 @@ def test_quick_considers_every_stage_and_exercise_and_deep_quick_the_rest():
     quick, deep = (set(selection.for_quick(CHECKS, is_deep).reasons) for is_deep in (False, True))
     usual = named("exercises", "outputs-log", "stage-TOUR", "book", *LINTERS)
     assert usual - quick == {"exercises-prompt"} <= deep  # it builds the server for WebAssembly
-    assert named("cluster", "command-tests", "complete-site") <= deep and not quick & deep
+    assert named("cluster", "command-tests", "prompt") <= deep and not quick & deep
 
 
 def test_what_every_ci_run_proves():
@@ -70,7 +70,7 @@ def test_what_every_ci_run_proves():
     first, second = set(test.reasons), set(deep.reasons)
     assert {f"stage-{STORY.last}", "scenes", "exercise-edits", "coverage", "glance"} <= first
     assert len(first & named("exercises")) == 2 and "exercises-channels" in first
-    assert {"cluster", "complete-site", *LINTERS} <= second
+    assert {"cluster", "catalogues", *LINTERS} <= second
     assert {"weave-tests", "site-tests", "command-tests", "worksheet"} <= second
     assert {"exploration", "conformance", "failure-page"} <= second
     assert "story-replication" in named("stories") <= second

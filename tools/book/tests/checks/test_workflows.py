@@ -19,7 +19,7 @@ def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
     assert {"exercises-log", "outputs-log", "breaks-log", "grading"} <= names
     assert {"asan", "tsan", "simulation", "power-cuts"} <= names
     assert {"prompt-terminal", "prompt-etcdctl", "etcd-stack", "etcd-recovery"} <= names
-    assert {"webkit", "commands"} <= names  # too slow for .ci/run
+    assert {"compiler", "listings", "complete-site", "webkit", "commands"} <= names
     # The job `test` begins with .ci/run, and the checks of a chapter build their stage themselves.
     in_ci = {c.name for c in checks if c.depth != Depth.ALL}
     assert "prompt-sessions" in in_ci
