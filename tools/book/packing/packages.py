@@ -15,7 +15,7 @@ from book.lab.cluster import older
 
 BUILD_DIR = BUILD / "packages"
 # The packages must run with the distribution's C++ library, which a newer GCC's programs cannot.
-COMPILER = Path("/usr/bin/g++")
+COMPILER = shutil.which("/usr/bin/g++") or "g++"
 
 
 @dataclass(frozen=True)
@@ -66,7 +66,7 @@ def released_program(commit: str, name: str, on_progress: cmake.Tell | None = No
 
 def _configure(source: Path, build_dir: Path, site: Path, options: Sequence[str] = ()) -> None:
     arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
-    arguments += [f"-DCMAKE_CXX_COMPILER={COMPILER}"] if COMPILER.exists() else []
+    arguments += [f"-DCMAKE_CXX_COMPILER={COMPILER}"]
     arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
     arguments += ["-S", str(source), "-B", str(build_dir), "-G", "Ninja"]
     _require_success(process.run(["cmake", *arguments], timeout=600))
