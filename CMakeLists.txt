@@ -1,4 +1,10 @@
 # One build: the node, its tests, its programs, and the scenes that pictures are drawn from.
+#if STAGE >= TOUR
+#else
+# To CMake, guards are comments: the repository has every line, and a stage's tree is cut as its
+# C++ is. Lines after this kind of guard are in no stage's tree.
+include(${CMAKE_CURRENT_LIST_DIR}/tools/package/toolchain.cmake)
+#endif
 cmake_minimum_required(VERSION 4.4)
 project(raft_step_by_step LANGUAGES CXX)
 set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no file imports a C++ module, and scanning takes time
@@ -26,8 +32,6 @@ if(PROJECT_IS_TOP_LEVEL)
 endif()
 #if STAGE >= TOUR
 #else
-# To CMake, guards are comments: the repository has every line, and a stage's tree is cut as its
-# C++ is. These lines stand in none.
 include(tools/package/repository.cmake)
 if(NOT BOOK_WORKSHOP)
   return()
@@ -55,9 +59,6 @@ add_compile_options(-Wall -Wextra -Wpedantic -Wshadow -Wconversion)
 if(CMAKE_CXX_COMPILER_ID MATCHES Clang)
   # Clang 19 warns of a lambda's capture [x = x].
   add_compile_options(-Wno-shadow)
-  # It also warns that std::stable_sort in libstdc++ 12 calls a deprecated function. GCC still
-  # reports deprecated calls in our own code.
-  add_compile_options(-Wno-deprecated-declarations)
 endif()
 add_compile_options(-fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)  # failures say code/raft/log.cpp
 

@@ -9,7 +9,7 @@ endif()
 
 add_library(book_includes INTERFACE)
 target_include_directories(book_includes INTERFACE ${CMAKE_CURRENT_SOURCE_DIR})
-target_compile_features(book_includes INTERFACE cxx_std_20)
+target_compile_features(book_includes INTERFACE cxx_std_23)
 if(Threads_FOUND)
   target_link_libraries(book_includes INTERFACE Threads::Threads)
 endif()

@@ -1,44 +1,185 @@
 #!/bin/sh
-# Installs the versions of Python and CMake that the book needs on Debian or Ubuntu, whose own
-# packages are older. The autograders, the workflows and the dev container run it as root:
+# Defines the versions of Python, GCC, CMake and Node.js that the book needs, and installs the
+# missing ones on Debian or Ubuntu, whose own packages are older:
 #
-#   sh tools/toolchain.sh python cmake
+#   sudo sh tools/toolchain.sh                     # all four
+#   sudo sh tools/toolchain.sh python cmake node   # enough for reading
+#   sh tools/toolchain.sh --check gcc              # installs nothing, and fails with one line
 #
-# It skips a program that is new enough. The programs go to /opt/raft-step-by-step, with links in
-# /usr/local/bin.
+# There are two more names. `clang` is the second compiler with its linker, and `cross` is what
+# clang needs to compile a handout for the other architecture.
+#
+# The programs come from conda-forge. Each gets a folder in /opt/raft-step-by-step, and links in
+# /usr/local/bin. Handouts contain a copy of this script, so it reads no other file.
 set -eu
-root=$(dirname -- "$0")/..
-prefix=/opt/raft-step-by-step
+PYTHON=3.15
+GCC=16
+CMAKE=4.4
+NODE=26
+CLANG=19
 
-pip_install() {
-  if [ ! -x "$prefix/pip/bin/pip" ]; then
-    apt-get -qq update
-    DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends python3-venv
-    /usr/bin/python3 -m venv "$prefix/pip"
+prefix=/opt/raft-step-by-step
+machine=$(uname -m)
+case $machine in
+aarch64) platform=linux-aarch64 other=x86_64 other_platform=linux-64 other_debian=amd64 ;;
+*) platform=linux-64 other=aarch64 other_platform=linux-aarch64 other_debian=arm64 ;;
+esac
+
+fail() { printf '%s\n' "$*" >&2 && exit 1; }
+
+# Sets the title and the oldest version of a name, and the command that prints its version.
+describe() {
+  case $1 in
+  python) title=Python oldest=$PYTHON program=python$PYTHON option=--version ;;
+  gcc) title=GCC oldest=$GCC program=g++ option=-dumpfullversion ;;
+  cmake) title=CMake oldest=$CMAKE program=cmake option=--version ;;
+  node) title=Node.js oldest=$NODE program=node option=--version ;;
+  clang) title=clang oldest=$CLANG program=clang++-$CLANG option=-dumpversion ;;
+  cross) title="the $other library of GCC" oldest=$GCC program=ls option=$prefix/cross/lib/gcc/$other-conda-linux-gnu ;;
+  *) echo "unknown program $1; name python, gcc, cmake, node, clang or cross" >&2 && exit 2 ;;
+  esac
+}
+
+# Sets `problems` to a sentence about the arguments that are missing or old, and `names` to those
+# arguments.
+examine() {
+  problems='' names=''
+  for name; do
+    describe "$name"
+    found=$("$program" "$option" 2>/dev/null | sed -n '1s/^[^0-9]*\([0-9][0-9.]*\).*/\1/p')
+    if [ -z "$found" ]; then
+      problem="$title $oldest is not installed"
+    elif printf '%s\n' "$oldest" "$found" | sort -C -V; then
+      continue
+    else
+      problem="$title $oldest is needed, but $(command -v "$program") is $found"
+    fi
+    problems="${problems:+$problems; }$problem" names="$names $name"
+  done
+}
+
+apt_update() {
+  [ -n "${is_updated:-}" ] || apt-get -qq update
+  is_updated=yes
+}
+
+apt_install() {
+  apt_update
+  DEBIAN_FRONTEND=noninteractive apt-get -qq -o DPkg::Lock::Timeout=300 install -y \
+    --no-install-recommends "$@" >/dev/null
+}
+
+# Installs packages of conda-forge in the new folder $prefix/$1.
+conda_install() {
+  folder=$prefix/$1 && shift
+  mkdir -p "$prefix"
+  [ -s /etc/ssl/certs/ca-certificates.crt ] || apt_install ca-certificates
+  micromamba=$(command -v micromamba || echo "$prefix/micromamba")
+  if [ ! -x "$micromamba" ]; then
+    command -v curl >/dev/null || apt_install curl
+    url=https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-$platform
+    curl --fail --silent --show-error --location --retry 3 --output "$micromamba" "$url" ||
+      fail "cannot download micromamba — put it into /usr/local/bin, and run this command again"
+    chmod +x "$micromamba"
   fi
-  "$prefix/pip/bin/pip" install --quiet "$1"
+  rm -rf "$folder"
+  "$micromamba" create --quiet --yes --no-rc --root-prefix "$downloads" --prefix "$folder" \
+    --override-channels --channel conda-forge "$@" >/dev/null
+}
+
+# Makes the file $1 the command $2. A program that was copied there is kept beside the link.
+link() {
+  [ ! -f "/usr/local/bin/$2" ] || [ -L "/usr/local/bin/$2" ] || mv "/usr/local/bin/$2" "/usr/local/bin/$2.old"
+  ln -sfn "$1" "/usr/local/bin/$2"
+}
+
+# Makes the command $1 run the other arguments, followed by its own.
+wrap() {
+  wrapper=$folder/wrappers/$1 && shift
+  mkdir -p "$folder/wrappers"
+  printf '#!/bin/sh\nexec %s "$@"\n' "$*" >"$wrapper"
+  chmod +x "$wrapper"
+  link "$wrapper" "${wrapper##*/}"
 }
 
 install_python() {
-  version=$(cat "$root/.python-version")
-  if "python$version" -c '' 2>/dev/null; then return; fi
-  pip_install uv
-  UV_PYTHON_INSTALL_DIR=$prefix/python UV_PYTHON_BIN_DIR=/usr/local/bin \
-    "$prefix/pip/bin/uv" python install "$version"
+  conda_install python "python=$PYTHON"
+  link "$folder/bin/python$PYTHON" "python$PYTHON"
 }
 
 install_cmake() {
-  version=$(sed -n 's/^cmake_minimum_required(VERSION \(.*\))$/\1/p' "$root/CMakeLists.txt")
-  found=$(cmake --version 2>/dev/null | sed -n 's/^cmake version //p')
-  if dpkg --compare-versions "$found" ge "$version"; then return; fi
-  pip_install "cmake==$version.*"
-  programs=$("$prefix/pip/bin/python" -c 'import cmake; print(cmake.CMAKE_BIN_DIR)')
-  ln -sf "$programs/cmake" "$programs/cpack" "$programs/ctest" /usr/local/bin/
+  conda_install cmake "cmake=$CMAKE"
+  for each in cmake cpack ctest; do link "$folder/bin/$each" "$each"; done
 }
 
-for program; do
-  case $program in
-  python | cmake) "install_$program" ;;
-  *) echo "unknown program $program; name python, cmake or both" >&2 && exit 2 ;;
-  esac
+install_node() {
+  conda_install node "nodejs=$NODE"
+  for each in node npm npx; do link "$folder/bin/$each" "$each"; done
+}
+
+install_gcc() {
+  apt_install libc6-dev binutils
+  conda_install gcc "gxx_impl_$platform=$GCC"
+  tools=$folder/bin/$machine-conda-linux-gnu
+  # Our programs link the system's libraries, so they must use the system's C library too.
+  rm -r "$folder/$machine-conda-linux-gnu/sysroot"
+  libraries=$(realpath "$(dirname "$("$tools-gcc" -print-libgcc-file-name)")")
+  # `multilib` adds Debian's folders with the architecture's name to the search paths. The rpath
+  # lets programs find this GCC's libstdc++, which the system's loader does not know.
+  cat >>"$libraries/specs" <<END
+
+*multilib:
+.:../lib:$machine-linux-gnu ;
+
+*link:
++ %{!static:%{!static-pie:%{!static-libgcc:-rpath $libraries}}}
+
+END
+  for each in gcc g++ cc c++; do wrap "$each" "$tools-$each" --sysroot=/; done
+  for each in gcc-ar gcc-nm gcc-ranlib gcov; do link "$tools-$each" "$each"; done
+}
+
+install_clang() {
+  apt_update
+  if apt-get -qq --simulate install "clang-$CLANG" "lld-$CLANG" >/dev/null 2>&1; then
+    apt_install "clang-$CLANG" "lld-$CLANG"
+    return
+  fi
+  conda_install clang "clang-$CLANG" "lld=$CLANG"
+  options="--no-default-config --sysroot=/ --target=$machine-linux-gnu"
+  wrap "clang++-$CLANG" "$folder/bin/clang-$CLANG" --driver-mode=g++ "$options"
+  wrap "ld.lld-$CLANG" "$folder/bin/ld.lld"
+  wrap "wasm-ld-$CLANG" "$folder/bin/wasm-ld"
+}
+
+install_cross() {
+  apt_install "libc6-dev-$other_debian-cross" "binutils-$(echo "$other" | tr _ -)-linux-gnu"
+  conda_install cross "libstdcxx-devel_$other_platform=$GCC" "libgcc-devel_$other_platform=$GCC"
+}
+
+is_check=''
+if [ "${1:-}" = --check ]; then is_check=yes && shift; fi
+[ $# -gt 0 ] || set -- python gcc cmake node
+examine "$@"
+[ -n "$names" ] || exit 0
+
+script=$(realpath -- "$0" 2>/dev/null || printf '%s' "$0")
+case $script in "$PWD"/*) script=${script#"$PWD"/} ;; esac
+case $script in *[!A-Za-z0-9_./-]*) script="'$(printf '%s' "$script" | sed "s/'/'\\\\''/g")'" ;; esac
+command -v apt-get >/dev/null ||
+  fail "$problems — use this system's package manager, or open the folder in its dev container"
+[ "$(id -u)" = 0 ] || fail "$problems — run: sudo sh $script$names"
+[ -z "$is_check" ] || fail "$problems — run: sh $script$names"
+
+umask 022 # graders run the programs as other users
+downloads=$(mktemp -d /opt/.downloads-XXXXXX) # on the file system of $prefix, for hard links
+trap 'rm -rf "$downloads"' EXIT
+trap 'exit 130' INT TERM
+for name in $names; do
+  describe "$name"
+  echo "Installing $title $oldest"
+  "install_$name"
 done
+hash -r
+examine "$@"
+[ -z "$names" ] || fail "$problems — put /usr/local/bin first on the PATH"

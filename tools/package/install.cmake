@@ -21,7 +21,7 @@ function(install_room room)
   list(TRANSFORM built REPLACE ".+" "$<BUILD_INTERFACE:\\0>")
   list(TRANSFORM there REPLACE ".+" "$<INSTALL_INTERFACE:\\0>")
   set_property(TARGET ${room} PROPERTY INTERFACE_LINK_LIBRARIES ${built} ${there})
-  target_compile_features(${room} INTERFACE cxx_std_20)
+  target_compile_features(${room} INTERFACE cxx_std_23)
   install(TARGETS ${room} EXPORT targets ARCHIVE DESTINATION ${CMAKE_INSTALL_LIBDIR}/${name}
           INCLUDES DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/${name})
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
@@ -75,7 +75,10 @@ endif()
 install(EXPORT targets NAMESPACE raft_step_by_step:: DESTINATION ${config})
 set(version ${PROJECT_BINARY_DIR}/package/raft_step_by_step-config-version.cmake)
 write_basic_package_version_file(${version} VERSION ${BOOK_VERSION} COMPATIBILITY SameMajorVersion)
-install(FILES ${here}/raft_step_by_step-config.cmake ${version} DESTINATION ${config})
+configure_file(${here}/raft_step_by_step-config.cmake ${made} @ONLY)
+install(FILES ${made}/raft_step_by_step-config.cmake ${version} ${here}/require_gcc.cmake
+              ${BOOK_TOOLCHAIN}
+        DESTINATION ${config})
 
 install(FILES ${here}/README ${PROJECT_SOURCE_DIR}/LICENSE-TEXT
         DESTINATION ${CMAKE_INSTALL_DATADIR}/doc/${name})

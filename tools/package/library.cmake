@@ -27,7 +27,7 @@ foreach(room IN LISTS rooms)
   add_library(raft_step_by_step::${room} ALIAS ${prefix}${room})
   # One translation unit for each module, because most of the compile time goes into headers.
   set_target_properties(${prefix}${room} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0)
-  target_compile_features(${prefix}${room} PUBLIC cxx_std_20)
+  target_compile_features(${prefix}${room} PUBLIC cxx_std_23)
   target_include_directories(${prefix}${room} SYSTEM PRIVATE ${BOOK_CLEAN}
                              INTERFACE $<BUILD_INTERFACE:${BOOK_PUBLIC}>)
   target_link_libraries(${prefix}${room} PUBLIC ${uses} ${${room}_links})

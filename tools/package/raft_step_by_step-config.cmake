@@ -1,4 +1,6 @@
 # The package configuration file for find_package(raft_step_by_step).
+include(${CMAKE_CURRENT_LIST_DIR}/require_gcc.cmake)
+raft_step_by_step_require_gcc(@BOOK_GCC_VERSION@ ${CMAKE_CURRENT_LIST_DIR}/toolchain.sh)
 include(CMakeFindDependencyMacro)
 find_dependency(Threads)
 find_package(OpenSSL QUIET)  # for raft_step_by_step::rafthttp and its dependents

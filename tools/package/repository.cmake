@@ -4,6 +4,8 @@
 # BOOK_WORKSHOP selects the development build, with tests, scenes and all programs. It is always off
 # in a subproject. When it is off, library.cmake defines the targets.
 include(${CMAKE_CURRENT_LIST_DIR}/version.cmake)
+include(${CMAKE_CURRENT_LIST_DIR}/require_gcc.cmake)
+raft_step_by_step_require_gcc(${BOOK_GCC_VERSION} ${BOOK_TOOLCHAIN})
 set(BOOK_PROGRAMS raftkv raftwitness raftetcd)
 set(BOOK_WORKSHOP OFF)
 if(PROJECT_IS_TOP_LEVEL)

@@ -173,7 +173,7 @@ def table() -> list[str]:
         memory = [_filled(program, etcdload) for program in (etcd, raftetcd)]
     version = process.run([etcd, "--version"]).output.split()[2]
     lines = [
-        *measuring.conditions(with_go=False, compiler=packages.COMPILER),
+        *measuring.conditions(with_go=False),
         "",
         f"{'':<14}{f'etcd {version}':>27}{'raftetcd':>27}{'raftkv':>27}",
         f"{'clients':>14}" + f"{'a second':>11}{'cpu µs':>8}{'p99 ms':>8}" * 3,

@@ -90,7 +90,7 @@ def table() -> list[str]:
     with terminal.Step("Measuring (about half a minute)"):
         rounds = _rounds(raftetcd, load)
     return [
-        *measuring.conditions(with_go=True, compiler=packages.COMPILER),
+        *measuring.conditions(with_go=True),
         f"three members of raftetcd; per operation, median of {ROUNDS} rounds",
         "",
         *rows(rounds),

@@ -121,7 +121,7 @@ def as_time(nanoseconds: float) -> str:
     return f"{nanoseconds / 1e3:.2f} µs" if nanoseconds < 1e6 else f"{nanoseconds / 1e6:.2f} ms"
 
 
-def conditions(with_go: bool, compiler: str = "g++") -> list[str]:
+def conditions(with_go: bool) -> list[str]:
     """Describes the processor and the compilers, without host or user names."""
     model = platform.machine()
     try:
@@ -129,7 +129,7 @@ def conditions(with_go: bool, compiler: str = "g++") -> list[str]:
         model = found[1] if found else model
     except OSError:
         pass
-    tools = process.run([compiler, "--version"]).output.splitlines()[:1]
+    tools = process.run(["g++", "--version"]).output.splitlines()[:1]
     if with_go:
         tools.append(process.run(["go", "version"], env={"GOTOOLCHAIN": "local"}).output.strip())
     return [f"{model}, {os.cpu_count()} cores", "; ".join(tools)]

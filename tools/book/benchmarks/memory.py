@@ -73,4 +73,4 @@ def table() -> list[str]:
         raftetcd = packages.program("raftetcd", step.at)
     with terminal.Step("Measuring (about a minute)"):
         peaks = {store: peak_megabytes(raftetcd, store) for store in STORES}
-    return [*measuring.conditions(with_go=False, compiler=packages.COMPILER), "", *rows(peaks)]
+    return [*measuring.conditions(with_go=False), "", *rows(peaks)]

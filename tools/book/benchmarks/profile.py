@@ -13,7 +13,6 @@ from book.benchmarks import api, go_client, measuring, profile_figures, puts, st
 from book.benchmarks.profile_figures import PROFILED_CLIENTS
 from book.benchmarks.stacks import Stack
 from book.common import terminal
-from book.packing import packages
 
 ROUNDS = 3
 PROFILED_SECONDS = 5
@@ -66,7 +65,7 @@ def measure() -> Result:
         profiles = _profiles(programs)
     disk = f"the disk alone: {1e3 / median(syncs):.2f} ms for a write and its fdatasync"
     return Result(
-        [*measuring.conditions(with_go=True, compiler=packages.COMPILER), disk], rounds, profiles
+        [*measuring.conditions(with_go=True), disk], rounds, profiles
     )
 
 

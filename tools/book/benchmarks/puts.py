@@ -15,7 +15,6 @@ from book.benchmarks.api import Figures
 from book.benchmarks.go_client import OURS
 from book.common.refusal import Refusal
 from book.common.tables import aligned
-from book.packing import packages
 
 ROUNDS = 9
 RECORD_BYTES = 320  # about one put in the write-ahead log
@@ -159,4 +158,4 @@ def table(programs: go_client.Programs) -> list[str]:
     results = rounds.alternate(
         title, programs.servers, ROUNDS, lambda server: _round(server, programs.load)
     )
-    return [*measuring.conditions(with_go=True, compiler=packages.COMPILER), *report(results)]
+    return [*measuring.conditions(with_go=True), *report(results)]

@@ -20,7 +20,6 @@ from book.common.refusal import Refusal
 from book.common.tables import aligned
 from book.lab.api import running
 from book.lab.cluster.gateway import encode
-from book.packing import packages
 
 KEYS = 62_500  # with values of 16,000 bytes
 LARGE_ROUNDS = 15  # one round's CPU time varies widely
@@ -150,7 +149,7 @@ def table(programs: go_client.Programs) -> list[str]:
     title = "Restarting while a peer hangs"
     hung = rounds.alternate(title, programs.servers, HUNG_ROUNDS, _restart_beside_hung_peer)
     return [
-        *measuring.conditions(with_go=True, compiler=packages.COMPILER),
+        *measuring.conditions(with_go=True),
         "",
         *report(large, hung),
     ]

@@ -16,7 +16,6 @@ from book.cluster.members import Member
 from book.common.refusal import Refusal
 from book.common.tables import aligned
 from book.lab.api import running
-from book.packing import packages
 
 ROUNDS = 5
 KEYS = 1_000_000
@@ -134,7 +133,7 @@ def table(programs: go_client.Programs) -> list[str]:
         title, programs.servers, ROUNDS, lambda server: _run(server, programs.load)
     )
     return [
-        *measuring.conditions(with_go=True, compiler=packages.COMPILER),
+        *measuring.conditions(with_go=True),
         "",
         f"medians of {ROUNDS} rounds",
         *rows({server: summary(runs) for server, runs in results.items()}),

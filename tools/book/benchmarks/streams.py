@@ -62,7 +62,7 @@ def table() -> list[str]:
     version = process.run([found[0], "--version"]).output.split()[2]
     names = [name for name, _, _ in RATES] + [f"MB more for {n:,} {what}" for what, n in SIZES]
     return [
-        *measuring.conditions(with_go=False, compiler=packages.COMPILER),
+        *measuring.conditions(with_go=False),
         "",
         f"{'':<38}{f'etcd {version}':>12}{'raftetcd':>12}",
         *(f"{row[0]:<38}{row[1]:>12,}{row[2]:>12,}" for row in zip(names, *columns, strict=True)),

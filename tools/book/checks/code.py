@@ -53,8 +53,6 @@ SHORT = {"RAFT_ROUNDS": "10"}  # percent; who changes a test at a stage runs all
 TESTS = "tests"  # CMake's name for the rooms' test programs
 CORE = "core"  # the name of the check that runs CORE_PROGRAMS
 CORE_PROGRAMS = ("base_test", "csp_test", "raftpb_test", "raft_test", "rafttest_test", "node_test")
-# Instrumented code makes GCC 12 warn of overlaps that are not there (-Wrestrict, GCC bug 105651),
-# so its sanitizers' builds are not strict. The check `optimised` fails on g++'s warnings.
 
 
 def _built(
@@ -367,7 +365,6 @@ def _sanitized(where: Path, targets: tuple[str, ...], fuzzers: bool = False) -> 
     return _built(
         where.parent,
         where,
-        strict=compiler != "g++",
         compiler=compiler,
         targets=targets,
         sanitize="address,undefined",

@@ -47,9 +47,8 @@ def shipped(_: Context) -> Outcome:
         path = Path(folder)
         try:
             built = packages.make(path / "no-book", BUILD_DIR)
-            install_tests.find_package(
-                machines.LocalMachine(path), built.deb, f"-DCMAKE_CXX_COMPILER={clang}"
-            )
+            options = [f"-DCMAKE_CXX_COMPILER={clang}", *cmake.library_options(clang)]
+            install_tests.find_package(machines.LocalMachine(path), built.deb, *options)
         except Refusal as refusal:
             return broken(str(refusal))
         libraries = sorted((path / "installed").rglob("*.a"))

@@ -11,6 +11,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
+from book.setup import gcc
 from weave import story
 from weave.trees import cmake
 
@@ -63,6 +64,7 @@ def _run(path: Path, *more: str) -> list[str]:
         *("-Xclang", "-analyzer-config", "-Xclang", "mode=shallow,ipa=none"),
         *more,
         "-std=c++23",
+        *gcc.compile_flags("clang-tidy"),
         f"-I{ROOT / 'code'}",
         f"-I{ROOT / 'tools'}",
         '-DRAFTCHECK_VERSION=""',

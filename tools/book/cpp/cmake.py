@@ -6,6 +6,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import shlex
 import shutil
 from collections.abc import Callable, Sequence
 from contextlib import AbstractContextManager
@@ -16,6 +17,7 @@ from pathlib import Path
 from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.cpp import headers, includes
+from book.setup import gcc
 from weave.files import write_if_changed
 from weave.locks import exclusive
 from weave.trees import emit
@@ -45,7 +47,9 @@ HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=671
 WARNING = re.compile(r"^.+:\d+:(?:\d+:)? warning: ", re.MULTILINE)
 ERROR = re.compile(r"^.*(?:error: |undefined reference|multiple definition).*", re.MULTILINE)
 # The line of our code, or of a reader's, that uses a template in which an error occurred.
-TEMPLATE_USE = re.compile(r"^(?!/usr/).+:\d+: .*(?:requested|required from) here$", re.MULTILINE)
+TEMPLATE_USE = re.compile(
+    r"^(?!/usr/|\S*/include/c\+\+/).+:\d+: .*(?:requested|required from) here$", re.MULTILINE
+)
 # Ninja's status lines, and the commands that it repeats. A space follows the compiler's name in a
 # command, whereas a colon follows it in an error.
 NOISE = re.compile(r"FAILED:|ninja: (?!error|fatal)|: && |(\S*ccache )?\S*[gc]\+\+(-[\d.]+)? ")
@@ -139,13 +143,11 @@ def options(
     if toolchain:
         given.append(f"-DCMAKE_TOOLCHAIN_FILE={toolchain}")
     else:
-        given.append(ARCHIVE)
-        if linker := _linker_flags(compiler, kind):
-            given.append(f"-DCMAKE_EXE_LINKER_FLAGS={linker}")
+        given += [ARCHIVE, *library_options(compiler, _linker_flags(compiler, kind))]
     if compiler:
         # By its whole path: when this seems to have changed, CMake forgets the rest.
         given.append(f"-DCMAKE_CXX_COMPILER={shutil.which(compiler) or compiler}")
-    how = f"{compiler} {kind} {flags} {sanitize}{other_standard}"
+    how = f"{compiler} {gcc.compile_flags(compiler)} {kind} {flags} {sanitize}{other_standard}"
     before = None if plain else headers.folder(how)
     if before and (precompiled or headers.are_compiled(before)):
         given.append(f"-DBOOK_HEADERS={before}")
@@ -154,15 +156,24 @@ def options(
     return given
 
 
-def _linker_flags(compiler: str, kind: str) -> str:
-    """Selects the fastest installed linker that works for this build.
+def library_options(compiler: str, linker_flags: Sequence[str] = ()) -> list[str]:
+    """Returns the options with which `compiler` uses the required GCC's C++ library."""
+    linking = [*linker_flags, *gcc.link_flags("g++")]  # CMake also links with the compiler's flags
+    return [
+        f"-DCMAKE_CXX_FLAGS={shlex.join(gcc.compile_flags(compiler))}",
+        f"-DCMAKE_EXE_LINKER_FLAGS={shlex.join(linking)}",
+    ]
 
-    lld is for clang only, because g++ 12 cannot be given a linker's path. Release builds use
-    link-time optimisation, and lld cannot read the intermediate code of g++ or of a newer clang.
-    lld gets one thread because grading sandboxes limit threads and address space."""
+
+def _linker_flags(compiler: str, kind: str) -> list[str]:
+    """Selects lld, which is faster than the default linker, where that is possible.
+
+    Only clang can be given a linker's path. Release builds use link-time optimisation, and lld
+    cannot read the intermediate code of a newer clang. lld gets one thread because grading
+    sandboxes limit threads and address space."""
     if "clang" in Path(compiler).name and kind != "Release" and (lld := shutil.which(LLD)):
-        return f"--ld-path={lld} -Wl,--threads=1"
-    return "-fuse-ld=gold" if shutil.which("ld.gold") else ""
+        return [f"--ld-path={lld}", "-Wl,--threads=1"]
+    return []
 
 
 def configure(

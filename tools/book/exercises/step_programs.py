@@ -11,6 +11,7 @@ from book.common.paths import BUILD, in_repository
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.exercises import steps
+from book.setup import gcc
 from weave.digests import digest, digest_of_files
 from weave.locks import exclusive
 
@@ -43,6 +44,7 @@ def build(folder: Path, step: int, sandbox: Sequence[str] = ()) -> process.Done:
     objects = sorted(str(path.relative_to(folder)) for path in folder.glob("glue/*.o"))
     # With DWARF 5 from clang, addr2line 2.40 can name bind.cpp for a line of raft.cpp.
     options = [*FLAGS, *steps.WARNINGS, "-gdwarf-4", f"-DSTEP={step}", "-I."]
+    options += gcc.link_flags(compiler())
     command = [*sandbox, compiler(), *options, "glue/bind.cpp", *objects, "-o", PROGRAM]
     return process.run(command, cwd=folder, timeout=COMPILE_TIMEOUT)
 
@@ -51,14 +53,15 @@ def _object_of(source: Path) -> Path:
     """Returns the cached object file of a glue source. It is optimised, because the protocol takes
     most of a node's time."""
     inputs = [source, steps.STEPS_DIR / steps.HEADER, *sorted(GLUE.glob("*.hpp"))]
-    version = digest(digest_of_files(inputs, steps.STEPS_DIR), compiler(), *FLAGS)[:16]
+    start = [compiler(), *gcc.compile_flags(compiler()), *FLAGS]
+    version = digest(digest_of_files(inputs, steps.STEPS_DIR), *start)[:16]
     object_file = BUILD_DIR / "glue" / f"{source.stem}-{version}.o"
     object_file.parent.mkdir(parents=True, exist_ok=True)
     with exclusive(object_file.with_name(f"{source.stem}.lock")):
         if not object_file.exists():
             temporary = object_file.with_suffix(".tmp")
             cached = ["ccache"] if shutil.which("ccache") else []
-            command = [*cached, compiler(), *FLAGS, "-O1", "-I.", "-c", f"glue/{source.name}"]
+            command = [*cached, *start, "-O1", "-I.", "-c", f"glue/{source.name}"]
             done = process.run(
                 [*command, "-o", temporary], cwd=steps.STEPS_DIR, timeout=cmake.PATIENCE
             )

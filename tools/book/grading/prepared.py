@@ -190,7 +190,7 @@ def _has_foreign_objects(tree: BuildTree) -> bool:
     name that clone, so Ninja would compile them again for every student."""
     done = process.run(["ninja", "-C", tree.build_dir, "-t", "deps"], timeout=60)
     needed = {Path(line.strip()) for line in done.output.splitlines() if line.startswith(" ")}
-    local = (Path("/usr"), ROOT, *prefixes.of_gcc())
+    local = (Path("/usr"), ROOT, *prefixes.of_compilers())
     return any(
         path.is_absolute() and not any(map(path.resolve().is_relative_to, local)) for path in needed
     )

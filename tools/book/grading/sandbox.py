@@ -108,8 +108,8 @@ class Sandbox:
 
     def _wrapped(self, mounts: Sequence[Mount], cwd: Path | str, has_proc: bool) -> list[str]:
         """Returns the bubblewrap command. The sandbox has no network, and sees only its own
-        processes, the system's files, GCC and `mounts`."""
-        mounts = [*in_place(prefixes.of_gcc()), *mounts]
+        processes, the system's files, the compilers and `mounts`."""
+        mounts = [*in_place(prefixes.of_compilers()), *mounts]
         args = ["bwrap", "--die-with-parent", "--new-session", "--unshare-ipc", "--unshare-pid"]
         args += ["--unshare-net", "--unshare-uts", "--unshare-cgroup-try"]
         args += ["--ro-bind", "/usr", "/usr", "--dev", "/dev"]

@@ -12,10 +12,11 @@ from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
 from book.cpp import cmake
 from book.lab.cluster import older
+from book.setup import gcc
 
 BUILD_DIR = BUILD / "packages"
-# The packages must run with the distribution's C++ library, which a newer GCC's programs cannot.
-COMPILER = shutil.which("/usr/bin/g++") or "g++"
+# The programs must run on systems that have an older C++ library.
+PORTABLE = ("-DCMAKE_CXX_COMPILER=g++", f"-DCMAKE_EXE_LINKER_FLAGS={' '.join(gcc.STATIC)}")
 
 
 @dataclass(frozen=True)
@@ -36,7 +37,7 @@ def make(
 ) -> Packages:
     """Builds both packages. `site` holds the built book, and `options` are passed to CMake."""
     build_dir = build_directory(path)
-    _configure(ROOT, build_dir, site, options)
+    _configure(ROOT, build_dir, site, [*PORTABLE, *options])
     _require_success(cmake.build(build_dir, tell=on_progress, has_deadline=False))
     shutil.rmtree(path, ignore_errors=True)
     _require_success(process.run(["cpack", "-B", path], cwd=build_dir))
@@ -47,7 +48,7 @@ def make(
 def program(name: str, on_progress: cmake.Tell | None = None) -> Path:
     """Builds only one of the programs that `make` ships, in the same build directory."""
     build_dir = build_directory(BUILD_DIR)
-    _configure(ROOT, build_dir, SITE)
+    _configure(ROOT, build_dir, SITE, PORTABLE)
     _require_success(cmake.build(build_dir, [name], on_progress, has_deadline=False))
     return build_dir / name
 
@@ -58,15 +59,15 @@ def released_program(commit: str, name: str, on_progress: cmake.Tell | None = No
     if not tree:
         raise Refusal(f"this clone lacks commit {commit[:8]}", "run git fetch --unshallow")
     build_dir = tree.with_name("packages-build")
-    # Those releases chose the unity build on CMake's command line.
-    _configure(tree.with_name("source"), build_dir, SITE, cmake.AT_ONCE)
+    # Those releases used the distribution's g++, and chose the unity build on the command line.
+    compiler = f"-DCMAKE_CXX_COMPILER={shutil.which('/usr/bin/g++') or 'g++'}"
+    _configure(tree.with_name("source"), build_dir, SITE, [compiler, *cmake.AT_ONCE])
     _require_success(cmake.build(build_dir, [name], on_progress, has_deadline=False))
     return build_dir / name
 
 
-def _configure(source: Path, build_dir: Path, site: Path, options: Sequence[str] = ()) -> None:
+def _configure(source: Path, build_dir: Path, site: Path, options: Sequence[str]) -> None:
     arguments = ["-DBUILD_TESTING=OFF", f"-DBOOK_SITE={site}", *options]
-    arguments += [f"-DCMAKE_CXX_COMPILER={COMPILER}"]
     arguments += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
     arguments += ["-S", str(source), "-B", str(build_dir), "-G", "Ninja"]
     _require_success(process.run(["cmake", *arguments], timeout=600))

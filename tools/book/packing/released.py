@@ -139,7 +139,8 @@ def _build(
         "-DCMAKE_BUILD_TYPE=Debug",
         f"-DCMAKE_CXX_FLAGS_DEBUG={cmake.FLAGS['Debug']}",
     ]
-    given += [f"-DCMAKE_CXX_COMPILER={cmake.quick_compiler()}"] if cmake.quick_compiler() else []
+    compiler = cmake.quick_compiler() or "g++"
+    given += [f"-DCMAKE_CXX_COMPILER={compiler}", *cmake.library_options(compiler)]
     given += ["-DCMAKE_CXX_COMPILER_LAUNCHER=ccache"] if shutil.which("ccache") else []
     _configure(source, build_dir, *given)
     if not (done := cmake.build(build_dir, targets, has_deadline=False)).ok:

@@ -18,6 +18,7 @@ from book.common import memory, process
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.setup import gcc
 from weave.cpp import holes
 from weave.files import write_if_changed
 from weave.pages.attempts import Attempt
@@ -131,13 +132,14 @@ def build(
     launcher = ["ccache"] if shutil.which("ccache") else []
     flags = ["-std=c++23", "-DRAFT_CHECK_INVARIANTS=true", "-fno-access-control", "-Icode", "-MD"]
     flags += ["-ffunction-sections", *(["-g1", "-gdwarf-4"] if with_lines else [])]
+    flags += gcc.compile_flags(compiler)
     units = [*apart, "stage.cpp", "test.cpp", "story.cpp"]
     for unit in units:
         run(*launcher, compiler, *flags, "-c", unit, "-o", f"{unit}.o")
     # A function that the story never calls may refer to sources or libraries that are absent.
     used = (LIBRARIES[name] for name in LIBRARIES if any(name in text for text in files.values()))
     link = ["-Wl,--gc-sections", *" ".join(used).split(), "-lgtest", "-pthread", "-no-pie"]
-    run(compiler, *(f"{unit}.o" for unit in units), *link, "-o", "story")
+    run(compiler, *(f"{unit}.o" for unit in units), *link, *gcc.link_flags(compiler), "-o", "story")
 
 
 def _with_path(source: Path, text: str = "") -> str:

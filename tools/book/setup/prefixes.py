@@ -10,19 +10,27 @@ import sys
 from functools import cache
 from pathlib import Path
 
-from book.common import process
+from book.setup import gcc
 
 PYTHON = Path(sys.base_prefix).resolve()
 
 
+def of_compilers() -> tuple[Path, ...]:
+    return (*_of_gcc(), *_of_clang())
+
+
 @cache
-def of_gcc() -> tuple[Path, ...]:
-    done = process.run(["g++", "-print-libgcc-file-name"], cwd="/", errors_too=False)
-    library = Path(done.output.strip()).resolve()  # PREFIX/lib/gcc/TARGET/VERSION/libgcc.a
-    if not done.ok or len(library.parents) < 5:
+def _of_gcc() -> tuple[Path, ...]:
+    folder = gcc.folder_of("libgcc.a")  # PREFIX/lib/gcc/TARGET/VERSION
+    if not folder or len(folder.parents) < 4:
         return ()
-    target, prefix = library.parents[1].name, library.parents[4]
-    return _outside_usr(prefix, "bin", "include", "lib", "lib64", "libexec", target)
+    names = ("bin", "include", "lib", "lib64", "libexec", "wrappers", folder.parent.name)
+    return _outside_usr(folder.parents[3], *names)
+
+
+@cache
+def _of_clang() -> tuple[Path, ...]:
+    return _of_program("clang++-19", "bin", "lib", "wrappers")
 
 
 def of_python() -> tuple[Path, ...]:
@@ -31,9 +39,12 @@ def of_python() -> tuple[Path, ...]:
 
 @cache
 def of_cmake() -> tuple[Path, ...]:
-    if not (program := shutil.which("cmake")):
-        return ()
-    return _outside_usr(Path(program).resolve().parents[1], "bin", "lib", "share/cmake-*")
+    return _of_program("cmake", "bin", "lib", "share/cmake-*")
+
+
+def _of_program(name: str, *patterns: str) -> tuple[Path, ...]:
+    program = shutil.which(name)
+    return _outside_usr(Path(program).resolve().parents[1], *patterns) if program else ()
 
 
 def _outside_usr(prefix: Path, *patterns: str) -> tuple[Path, ...]:

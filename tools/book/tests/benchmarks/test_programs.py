@@ -2,7 +2,7 @@
 
 import pytest
 
-from book.benchmarks import api, command, go_client, puts
+from book.benchmarks import api, command, go_client
 from book.common import process
 from book.common.paths import SITE
 from book.common.refusal import Refusal
@@ -81,10 +81,3 @@ def test_a_failed_request_of_our_own_client_fails_the_run(tmp_path):
     assert figures(0).rate == 45
     with pytest.raises(Refusal, match="10 failed"):
         figures(10)
-
-
-def test_a_table_names_the_compiler_of_the_packages(tmp_path, monkeypatch):
-    monkeypatch.setattr(packages, "COMPILER", str(script(tmp_path / "g++", "echo packaged 1.0")))
-    monkeypatch.setattr(puts.rounds, "alternate", lambda *_: {})
-    monkeypatch.setattr(puts, "report", lambda _: [])
-    assert puts.table(go_client.Programs(tmp_path, {}))[1].startswith("packaged 1.0; ")

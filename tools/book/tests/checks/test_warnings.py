@@ -9,7 +9,6 @@ import pytest
 
 from book.checks import code, registry
 from book.checks.outcome import Context, Depth, Outcome
-from book.common.paths import ROOT
 from book.cpp import cmake, headers
 from weave import story
 
@@ -80,20 +79,6 @@ def test_ci_looks_for_warnings_in_every_stage_of_the_first_depth() -> None:
     tested = {n for n, check in checks.items() if "stage-" in n and check.depth is Depth.TEST}
     assert checks["warnings"].depth is Depth.DEEP
     assert {f"stage-{name}" for name in checks["warnings"].run.args[0]} == tested
-
-
-def test_clang_19_accepts_stable_sort(tmp_path: Path) -> None:
-    """The implementation in libstdc++ 12 calls a deprecated function."""
-    (tmp_path / "code").mkdir()
-    (tmp_path / "code" / "rooms.cmake").touch()
-    (tmp_path / "code" / "CMakeLists.txt").write_text("add_library(base a.cpp)\n")
-    (tmp_path / "code" / "a.cpp").write_text(
-        "#include <algorithm>\nvoid sortTwo(int* a) { std::stable_sort(a, a + 2); }\n"
-    )
-    project = (ROOT / "CMakeLists.txt").read_text()
-    before, _, repository_only = project.partition("#if STAGE")
-    (tmp_path / "CMakeLists.txt").write_text(before + repository_only.partition("#endif")[2])
-    assert not code._built(tmp_path, tmp_path / "b", compiler="clang++-19", plain=True)
 
 
 @pytest.mark.parametrize(

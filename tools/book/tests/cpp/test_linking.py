@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 import shutil
 from pathlib import Path
 
@@ -116,10 +117,9 @@ def test_the_cluster_programs_and_the_page_skip_unused_modules(tmp_path: Path) -
 @pytest.mark.parametrize(
     ("compiler", "kind", "installed", "flags"),
     [
-        ("clang++-19", "Debug", {"ld.lld-19", "ld.gold"}, "--ld-path=/bin/ld.lld-19"),
-        ("clang++-19", "Debug", {"ld.gold"}, "-fuse-ld=gold"),
-        ("clang++-20", "Release", {"ld.lld-19", "ld.gold"}, "-fuse-ld=gold"),
-        ("", "Release", {"ld.lld-19", "ld.gold"}, "-fuse-ld=gold"),
+        ("clang++-19", "Debug", {"ld.lld-19"}, "--ld-path=/bin/ld.lld-19"),
+        ("clang++-19", "Debug", set(), None),
+        ("clang++-20", "Release", {"ld.lld-19"}, None),
         ("g++", "Debug", {"ld.lld-19"}, None),
     ],
 )
@@ -131,7 +131,5 @@ def test_lld_is_used_only_with_clang_and_without_lto(
     flags: str | None,
 ) -> None:
     monkeypatch.setattr(shutil, "which", lambda name: f"/bin/{name}" if name in installed else None)
-    prefix = "-DCMAKE_EXE_LINKER_FLAGS="
-    options = cmake.options(kind, compiler=compiler)
-    chosen = [text.removeprefix(prefix).split()[0] for text in options if text.startswith(prefix)]
+    chosen = re.findall(r"--ld-path=\S+", " ".join(cmake.options(kind, compiler=compiler)))
     assert chosen == ([flags] if flags else [])
