@@ -129,13 +129,13 @@ std::string Raft::describeVote(std::string_view verdict, const Message& m,
               term_);
 }
 
-// Again for the same candidate, whose first answer may be lost; or for anybody, while we
-// have neither voted nor heard of a leader in this term.
+// Again for the same candidate, because the network may duplicate its request; or for any
+// candidate, if this node has not voted and knows no leader in this term.
 bool Raft::canVoteFor(NodeId candidate) const {
   return vote_ == candidate || (vote_ == kNone && lead() == kNone);
 }
 
-// A majority of the answers decides, and the rest will find no candidate any more.
+// Winning needs a majority of the voters. Responses after the result find no candidate.
 void Raft::handleVoteResp(const Message& m) {
   switch (poll(m)) {
     case VoteResult::VoteWon:

@@ -144,7 +144,7 @@ Error Raft::stepProgress(const Message& m) {
   }
 }
 
-// A refusal, or news about its log; and news may let us go on.
+// A rejection, or news about the follower's log; news may let us send more entries.
 void Raft::handleAppResp(const Message& m, tracker::Progress& pr) {
   pr.setRecentActive(true);
   if (m.reject) {

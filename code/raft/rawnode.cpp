@@ -184,8 +184,8 @@ Ready RawNode::changes() const {
   };
 }
 
-// Promises to others follow the messages that need not wait. All are sent after the
-// entries are written, so their order costs nothing.
+// Promises to others follow the messages that need not wait. Only a leader may send this
+// list before the Ready is written; any other node must write first.
 Ready RawNode::readyWithoutAccept() const {
   Ready rd = changes();
   rd.messages = raft_.msgs();
