@@ -35,7 +35,10 @@ describe() {
   cmake) title=CMake oldest=$CMAKE program=cmake option=--version ;;
   node) title=Node.js oldest=$NODE program=node option=--version ;;
   clang) title=clang oldest=$CLANG program=clang++-$CLANG option=-dumpversion ;;
-  cross) title="the $other library of GCC" oldest=$GCC program=ls option=$prefix/cross/lib/gcc/$other-conda-linux-gnu ;;
+  cross)
+    title="the $other library of GCC" oldest=$GCC
+    program=ls option=$prefix/cross/lib/gcc/$other-conda-linux-gnu
+    ;;
   *) echo "unknown program $1; name python, gcc, cmake, node, clang or cross" >&2 && exit 2 ;;
   esac
 }
@@ -93,11 +96,12 @@ link() {
   ln -sfn "$1" "/usr/local/bin/$2"
 }
 
-# Makes the command $1 run the other arguments, followed by its own.
+# Makes the command $1 run the other arguments, followed by its own. In a grader's sandbox, which
+# has no /proc, the loader needs LD_ORIGIN_PATH to find the program's libraries.
 wrap() {
   wrapper=$folder/wrappers/$1 && shift
   mkdir -p "$folder/wrappers"
-  printf '#!/bin/sh\nexec %s "$@"\n' "$*" >"$wrapper"
+  printf '#!/bin/sh\nLD_ORIGIN_PATH=%s exec %s "$@"\n' "$folder/bin" "$*" >"$wrapper"
   chmod +x "$wrapper"
   link "$wrapper" "${wrapper##*/}"
 }
@@ -114,7 +118,8 @@ install_cmake() {
 
 install_node() {
   conda_install node "nodejs=$NODE"
-  for each in node npm npx; do link "$folder/bin/$each" "$each"; done
+  wrap node "$folder/bin/node"
+  for each in npm npx; do link "$folder/bin/$each" "$each"; done
 }
 
 install_gcc() {

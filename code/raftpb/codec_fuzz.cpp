@@ -4,9 +4,7 @@
 // write in as many bytes as they said, and read back as the same value; and that can be
 // described. Crashes, hangs and reads beyond the end are the sanitizers' business.
 //
-//   cmake -S . -B f -G Ninja -DCMAKE_CXX_COMPILER=clang++-19 -DBOOK_FUZZ=ON \
-//         -DBOOK_SANITIZE=address,undefined && ninja -C f codec_fuzz
-//   f/codec_fuzz -runs=200000
+//   ./book test --only fuzz
 #include <cstddef>
 #include <cstdint>
 #include <string>

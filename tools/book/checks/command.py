@@ -67,7 +67,7 @@ def run(options: Options) -> int:
         return 0
     # Unless the user sets the mode, no check downloads etcd's source and no page shows it.
     os.environ.setdefault(checkouts.MODE, "off")
-    _install(chosen)
+    install_for(chosen)
     if options.restart:
         for check in chosen:
             cache.discard(check)
@@ -128,16 +128,17 @@ def _without_cost(checks: Sequence[Check]) -> list[str]:
     return [f"No recorded cost, so a default is assumed: {names}. {advice}"] if names else []
 
 
-def _install(chosen: Sequence[Check]) -> None:
+def install_for(chosen: Sequence[Check]) -> None:
     """Installs the largest package group first, since it usually contains the others."""
     groups = sorted({check.tools for check in chosen}, key=lambda g: (-len(needs.GROUPS[g]), g))
+    install.require_toolchain(*groups)
     covered: set[needs.Need] = set()
     for group in groups:
         packages = set(needs.GROUPS[group])
         if not packages <= covered:
             install.ensure(group)
             covered |= packages
-    if covered.issuperset(needs.NPM):
+    if npm.FOR_CHECKS & set(groups) or covered.issuperset(needs.WASM):
         npm.install(npm.OPTIONS["test"])
     if any(check.name in ("complete-site", code.CORE) for check in chosen):
         checkouts.download_for_site()  # during the run, it would outdate pages that checks read

@@ -81,7 +81,7 @@ def send_request(request: Message, build: Builder = _reject_build) -> Verdict:
         if not response:
             raise CheckerFailed(
                 f"{in_repository(SCRIPT)} returned no result: {child.complaint()}",
-                "check with node --version that Node.js 18 or newer is installed",
+                "check with node --version that Node.js works",
             )
     result = response["verdict"]
     fold = result.get("fold")

@@ -108,7 +108,7 @@ def _ask(*requests: Message) -> list[Message]:
             if (answer := child.ask(request)) is None:
                 raise Refusal(
                     f"{in_repository(SCRIPT)} returned no result: {child.complaint()}",
-                    "check with node --version that Node.js 18 or newer is installed",
+                    "check with node --version that Node.js works",
                 )
             answers.append(answer)
     return answers

@@ -42,8 +42,7 @@ def installed(packages: Sequence[str]) -> set[str]:
 def install(absent: list[Need]) -> str:
     """Installs the available packages. Returns apt's error message, or "" on success. Raises
     NotRoot if the user may not install packages."""
-    LOGS.mkdir(parents=True, exist_ok=True)
-    root = _as_root([need.name for need in absent if need.needed])
+    root = as_root([need.name for need in absent if need.needed])
     log = LOGS / "apt.log"
     log.write_text("")
     with terminal.Step("Reading package lists") as step:
@@ -86,9 +85,10 @@ def _is_interrupted(log: Path) -> bool:
     return any(FINISH in text for text in reason(log))
 
 
-def _as_root(essential: list[str]) -> list[str]:
+def as_root(essential: list[str]) -> list[str]:
     """Returns the prefix that runs a command as root. After sudo was denied once, only `essential`
     packages justify another password prompt."""
+    LOGS.mkdir(parents=True, exist_ok=True)
     if os.geteuid() == 0:
         return []
     if not shutil.which("sudo"):

@@ -10,7 +10,7 @@ from pathlib import Path
 
 from book.common import terminal
 from book.common.refusal import Refusal
-from book.setup import apt, npm
+from book.setup import apt, npm, toolchain
 from book.setup.needs import DEBIAN_ONLY, GROUPS, USE_CONTAINER, Need
 
 MAX_WARNINGS = 3  # the most warnings to print if they have one cause; beyond that, print a summary
@@ -31,16 +31,25 @@ def has_header(need: Need) -> bool:
 
 
 def missing(group: str) -> list[Need]:
+    """Returns the group's Debian packages that are not installed."""
     needs = dict.fromkeys(GROUPS[group])  # a group may be composed of overlapping ones
-    absent = [need for need in needs if not _met_without_apt(need)]
+    absent = [need for need in needs if not need.is_toolchain and not _met_without_apt(need)]
     if absent and apt.has_apt():
         installed = apt.installed([p for need in absent for p in need.packages])
         absent = [need for need in absent if not installed & set(need.packages)]
     return absent
 
 
+def require_toolchain(*groups: str) -> None:
+    """Raises a Refusal if a compiler or interpreter of these groups is missing or old. Installing
+    one changes the system's commands, so the user must ask for that."""
+    needs = (need for group in groups for need in GROUPS[group])
+    toolchain.require(*sorted({need.name for need in needs if need.is_toolchain and need.needed}))
+
+
 def ensure(group: str) -> None:
     """Installs what the group lacks; raises Refusal if the command can't go on without it."""
+    require_toolchain(group)
     absent = missing(group)
     if absent and apt.has_apt():
         try:
@@ -51,8 +60,20 @@ def ensure(group: str) -> None:
             _report(missing(group), why)
     elif absent:
         _report_without_apt(absent)
+    for need in GROUPS[group]:
+        if need.is_toolchain and not need.needed and toolchain.problem(need.name):
+            _install_with_toolchain(need)
     if group in npm.OPTIONS:
         npm.install(npm.OPTIONS[group])
+
+
+def _install_with_toolchain(need: Need) -> None:
+    try:
+        why = toolchain.install(need.name, apt.as_root([]))
+    except apt.NotRoot:
+        why = toolchain.problem(need.name)
+    if why:
+        terminal.warn(f"{need.without}: {why}")
 
 
 def _report_without_root(absent: list[Need], reason: str) -> None:

@@ -15,6 +15,7 @@ class Need:
     header: str = ""  # satisfies the need if it is in an include directory
     needed: bool = False  # whether the command must stop without it
     why: str = ""  # why this package was chosen, in full sentences
+    is_toolchain: bool = False  # whether the name is an argument of toolchain.sh, not a package
 
     @property
     def name(self) -> str:
@@ -25,8 +26,12 @@ def _need(package: str, use: str, without: str, **more: object) -> Need:
     return Need(tuple(package.split("|")), use, without, **more)  # type: ignore[arg-type]
 
 
+def _toolchain(name: str, use: str, without: str, command: str) -> Need:
+    return Need((name,), use, without, command, needed=True, is_toolchain=True)
+
+
 CMAKE = (
-    _need("cmake", "configures the build", "nothing can be built", command="cmake", needed=True),
+    _toolchain("cmake", "configures the build", "nothing can be built", "cmake"),
     _need("ninja-build", "runs the build", "nothing can be built", command="ninja", needed=True),
 )
 UNIFDEF = (
@@ -40,7 +45,7 @@ UNIFDEF = (
     ),
 )
 COMPILE = (
-    _need("g++", "compiles the node", "nothing can be compiled", command="g++", needed=True),
+    _toolchain("gcc", "compiles the node", "nothing can be compiled", "g++"),
     *CMAKE,
     _need(
         "make",
@@ -264,13 +269,27 @@ WASM = (
 )
 IN_PAGE = "exercises in C++ can't be solved on the pages, only in the terminal"
 NODE = (
-    _need(
-        "nodejs",
-        "draws the diagrams and checks the exercises",
+    _toolchain(
+        "node",
+        "runs the pages' scripts to draw the diagrams and check the exercises; includes npm",
         "diagrams can't be drawn and exercises can't be checked",
-        command="node",
-        needed=True,
-        why="It runs the same scripts as the pages.",
+        "node",
+    ),
+)
+PYTHON3 = (
+    _need(
+        "python3",
+        "runs raftcheck's Python starter, and the commands of some chapters",
+        "those commands and their tests fail",
+        command="python3",
+    ),
+)
+PROCPS = (
+    _need(
+        "procps",
+        "finds the processes that a test leaves behind",
+        "the check `grading` fails",
+        command="pgrep",
     ),
 )
 GIT = (
@@ -291,9 +310,7 @@ GETTEXT = (
         needed=True,
     ),
 )
-NPM = (_need("npm", "installs the packages of package-lock.json", IN_PAGE, command="npm"),)
 GTEST_SOURCES = (_need("googletest", "the exercises' tests, for the pages' compiler", IN_PAGE),)
-EDITOR = NPM + GTEST_SOURCES
 # The build for the pages reads these packages' files from Debian's paths.
 DEBIAN_ONLY = (*WASM, *GTEST_SOURCES)
 USE_CONTAINER = (
@@ -430,18 +447,17 @@ SANDBOX = (
 # Checking the solutions of five exercises takes 13 CPU seconds with g++ alone, and 7 with these.
 FAST_COMPILE = (
     CLANG,
+    _need("lld-19", "links what clang compiles", "linking takes longer", command="ld.lld-19"),
     _need("ccache", "caches compilation results", "grading takes longer", command="ccache"),
 )
 
-# A machine has one of these two commands as part of its own g++.
-CROSS = tuple(
-    _need(
-        f"g++-{machine.replace('_', '-')}-linux-gnu",
-        f"compiles handouts for {name} on the other architecture",
-        f"handouts need an emulator on {name}",
-        command=f"{machine}-linux-gnu-g++",
-    )
-    for machine, name in (("aarch64", "arm64"), ("x86_64", "x86-64"))
+CROSS = (
+    Need(
+        ("cross",),
+        "the C and C++ libraries with which clang compiles handouts for the other architecture",
+        "handouts need an emulator on that architecture",
+        is_toolchain=True,
+    ),
 )
 EMULATOR = (
     _need(
@@ -515,13 +531,13 @@ def _only(needs: tuple[Need, ...], *names: str) -> tuple[Need, ...]:
 
 TEXT = UNIFDEF + SYMBOLS + NODE  # all that the chapters and docs are built with
 STAGES = COMPILE + HTTP + STORE + GTEST + BENCH
-CHECKED = STAGES + SYMBOLS + WASM + NODE + NPM + TEST
+CHECKED = STAGES + SYMBOLS + WASM + NODE + TEST + PYTHON3
 LIGHT = _without(DEEP, "clang-tidy-19", "firefox-esr")
-TOOLS = CHECKED + GRAPHVIZ + EDITOR + SANDBOX + GETTEXT + LIGHT
+TOOLS = CHECKED + GRAPHVIZ + GTEST_SOURCES + SANDBOX + GETTEXT + LIGHT + PROCPS
 GROUPS: dict[str, tuple[Need, ...]] = {
     "stage": COMPILE + HTTP + STORE + GTEST,
     "picture": COMPILE + HTTP + STORE + GTEST + NODE,
-    "raftcheck": _without(COMPILE, "unifdef") + JSON,  # the C++ starter uses make
+    "raftcheck": _without(COMPILE, "unifdef") + JSON + PYTHON3,  # the C++ starter uses make
     "cluster": CLUSTER + CURL,
     "cluster-etcd": CLUSTER + ETCDCTL,
     "shell": CLUSTER + CURL + ETCDCTL,
@@ -536,29 +552,30 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     + SYMBOLS
     + NODE
     + JSON
-    + EDITOR
+    + GTEST_SOURCES
     + _only(WASM, "clang-19", "lld-19", "binaryen"),
     "text": TEXT,
-    "read": TEXT + CMAKE + WASM + EDITOR + JSON_IN_PAGE,
+    "published": NODE + BROWSER,
+    "read": TEXT + CMAKE + WASM + GTEST_SOURCES + JSON_IN_PAGE,
     "translate": TEXT + GETTEXT,
     "paper": NODE + PAPER + PRINTING,
     "paper-zh": NODE + PAPER + PRINTING + CHINESE,
     "package": COMPILE + HTTP + STORE + PACKING,
-    "bare": BROWSER + NPM + DEBOOTSTRAP,
+    "bare": BROWSER + NODE + DEBOOTSTRAP + OPENSSL,
     "bench": COMPILE + HTTP + STORE + BENCH + PEER + OPENSSL,
     "java": JAVA,
     "tlc": JAVA + MAVEN,
     # The groups of the checks. A stored result is valid for the versions of its check's group.
     "none": (),
     "excerpts": UNIFDEF + SYMBOLS,
-    "site": TEXT + NPM,
+    "site": TEXT,
     "core": _without(COMPILE + GTEST, "make", "liblmdb-dev") + FAST_COMPILE,
     "stages": STAGES + SYMBOLS + FAST_COMPILE,
-    "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL + ETCDCTL,
+    "chapters": STAGES + SYMBOLS + FAST_COMPILE + NODE + CURL + ETCDCTL + PYTHON3,
     "test": _without(CHECKED, "clang-format-16"),
-    "lint": NODE + NPM,
+    "lint": NODE,
     "clang-format": _only(TEST, "clang-format-16"),
-    "readme": DEBOOTSTRAP + GIT,
+    "readme": DEBOOTSTRAP + GIT + TEXT,
     "sanitizers": STAGES + FAST_COMPILE + LIGHT,
     "tools": TOOLS,
     "tool-tests": TOOLS + CURL + PAPER,
@@ -575,7 +592,7 @@ GROUPS: dict[str, tuple[Need, ...]] = {
     "deep": CHECKED
     + CURL
     + GRAPHVIZ
-    + EDITOR
+    + GTEST_SOURCES
     + SANDBOX
     + GETTEXT
     + DEEP

@@ -18,6 +18,8 @@ OPTIONS: dict[str, list[str]] = {
     "deep": [],
     "bare": [],
 }
+# The groups of checks that need the packages although they compile nothing for the pages.
+FOR_CHECKS = {"site", "lint", "published"}
 
 
 def install(options: list[str]) -> None:

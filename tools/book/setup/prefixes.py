@@ -42,6 +42,10 @@ def of_cmake() -> tuple[Path, ...]:
     return _of_program("cmake", "bin", "lib", "share/cmake-*")
 
 
+def of_node() -> tuple[Path, ...]:
+    return _of_program("node", "bin", "lib", "wrappers")
+
+
 def _of_program(name: str, *patterns: str) -> tuple[Path, ...]:
     program = shutil.which(name)
     return _outside_usr(Path(program).resolve().parents[1], *patterns) if program else ()

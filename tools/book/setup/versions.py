@@ -16,7 +16,7 @@ from book.setup.needs import GROUPS
 from weave.digests import digest
 
 QUERY_FORMAT = "${Package}\t${Version}\t${Provides}\t${Pre-Depends}, ${Depends}\n"
-EXTRA_PROGRAMS = ("node", "go")  # not always from a package
+EXTRA_PROGRAMS = ("go",)  # not always from a package
 NAME = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 
 
@@ -24,7 +24,7 @@ NAME = re.compile(r"[a-z0-9][a-z0-9+.-]+")
 def digest_of(group: str) -> str:
     """Hashes the versions of a group's packages and programs, including transitive dependencies."""
     needs = GROUPS[group]
-    packages = [package for need in needs for package in need.packages]
+    packages = [package for need in needs if not need.is_toolchain for package in need.packages]
     commands = [command for need in needs for command in need.command.split("|") if command]
     listed = _listed() if apt.has_apt() else ""
     requirements = (ROOT / "requirements.txt").read_text(encoding="utf-8")

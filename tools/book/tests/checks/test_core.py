@@ -48,8 +48,8 @@ def installed(monkeypatch):
 
 def test_core_installs_only_the_compilers_and_the_test_framework(installed, monkeypatch):
     monkeypatch.setenv(checkouts.MODE, "off")
-    command._install(selection.runnable(registry.checks(), ["core"]))
-    tools = {"g++", "clang-19", "ccache", "cmake", "ninja-build", "unifdef"}
+    command.install_for(selection.runnable(registry.checks(), ["core"]))
+    tools = {"gcc", "clang-19", "lld-19", "ccache", "cmake", "ninja-build", "unifdef"}
     assert installed == tools | {"libgtest-dev", "libgmock-dev"}
 
 
@@ -66,7 +66,7 @@ def test_core_installs_only_the_compilers_and_the_test_framework(installed, monk
     ],
 )
 def test_a_check_of_text_installs_only_what_it_uses(installed, name, packages):
-    command._install(selection.runnable(registry.checks(), [name]))
+    command.install_for(selection.runnable(registry.checks(), [name]))
     assert installed == packages
 
 

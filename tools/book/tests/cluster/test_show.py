@@ -94,10 +94,10 @@ def test_a_client_that_cannot_be_installed_does_not_stop_the_cluster(
     assert "etcd-client (provides etcdctl" in "".join(capsys.readouterr())
 
 
-def test_a_compiler_that_cannot_be_installed_stops_the_cluster(
+def test_a_build_tool_that_cannot_be_installed_stops_the_cluster(
     builds: list[tuple[str, str]], monkeypatch: pytest.MonkeyPatch, tmp_path: Path
 ) -> None:
-    lack_without_root(monkeypatch, "g++")
+    lack_without_root(monkeypatch, "ninja-build")
     with pytest.raises(Refusal, match="packages are missing"):
         show.run(3, tmp_path, None, members.PORT)
     assert not builds

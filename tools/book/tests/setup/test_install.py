@@ -34,9 +34,9 @@ def test_reading_needs_no_test_framework_and_an_exercise_no_ccache():
         return {need.name for need in needs.GROUPS[group]}
 
     assert "libgtest-dev" not in names("read") and "chromium-headless-shell" not in names("read")
-    assert "nodejs" in names("read") and not any(need.needed for need in needs.EDITOR)
+    assert "node" in names("read") and not any(need.needed for need in needs.GTEST_SOURCES)
     assert not {"llvm-19", "ccache"} & names("read")
-    assert "nodejs" in names("exercise") and "nodejs" in names("picture") - names("stage")
+    assert "node" in names("exercise") and "node" in names("picture") - names("stage")
     assert "ccache" not in names("exercise")
     peers = {"libraft-dev"}  # nothing is tested with it
     assert names("read") | names("exercise") | names("bench") - peers <= names("deep")
@@ -54,9 +54,9 @@ def test_only_a_command_that_draws_or_judges_needs_node(monkeypatch):
 
 
 def test_installed_packages_are_not_missing(monkeypatch, bare):
-    monkeypatch.setattr(apt, "installed", lambda packages: {"g++", "chromium"})
+    monkeypatch.setattr(apt, "installed", lambda packages: {"unifdef", "chromium"})
     names = {need.name for need in install.missing("test")}
-    assert "g++" not in names and "chromium-headless-shell" not in names and "cmake" in names
+    assert not {"unifdef", "chromium-headless-shell", "cmake"} & names and "ninja-build" in names
 
 
 def test_what_can_not_be_had_is_named_with_what_stops_working(capsys):
@@ -68,15 +68,10 @@ def test_what_can_not_be_had_is_named_with_what_stops_working(capsys):
     )
 
 
-def test_without_npm_one_line_says_what_the_pages_lack(capsys):
-    install._report([need for need in needs.EDITOR if need.without == needs.IN_PAGE])
-    said = capsys.readouterr().err
-    assert said.count("could not be installed") == 1 and "only in the terminal" in said
-
-
 def test_a_reader_fetches_what_pages_need_and_no_more(monkeypatch, tmp_path):
     ran = []
     monkeypatch.setattr(npm, "ROOT", tmp_path)
+    monkeypatch.setattr(install, "require_toolchain", lambda group: None)
     monkeypatch.setattr(npm, "LOGS", tmp_path / "state")
     monkeypatch.setattr(install, "missing", lambda group: [])
     monkeypatch.setattr(npm.shutil, "which", lambda name: "/usr/bin/" + name)
@@ -91,8 +86,8 @@ def test_a_reader_fetches_what_pages_need_and_no_more(monkeypatch, tmp_path):
 
 
 def test_what_is_indispensable_ends_the_command():
-    with pytest.raises(Refusal, match="can't continue without g\\+\\+"):
-        install._report([need for need in needs.COMPILE if need.name == "g++"])
+    with pytest.raises(Refusal, match="can't continue without unifdef"):
+        install._report(list(needs.UNIFDEF))
 
 
 def test_one_package_that_fails_does_not_keep_the_others_away(monkeypatch, bare, tmp_path):
@@ -103,11 +98,11 @@ def test_one_package_that_fails_does_not_keep_the_others_away(monkeypatch, bare,
 
     def fake(root, arguments, log, step):
         tried.append(arguments[-1])
-        return not (arguments[0] == "install" and "cmake" in arguments)
+        return not (arguments[0] == "install" and "make" in arguments)
 
     monkeypatch.setattr(apt, "_apt", fake)
     apt.install(list(needs.COMPILE))
-    assert {"g++", "ninja-build", "unifdef"} <= set(tried)
+    assert {"ninja-build", "unifdef"} <= set(tried)
 
 
 def test_a_package_the_lists_do_not_know_is_not_asked_for(monkeypatch):
@@ -177,7 +172,7 @@ def test_an_interrupted_installation_is_finished_first(interrupted, capsys):
 
 def test_one_that_can_not_be_finished_is_said_last_and_once(interrupted, capsys):
     (interrupted / "stubborn").touch()
-    with pytest.raises(Refusal, match=r"g\+\+ .*: dpkg was interrupted, .*'dpkg --configure -a'"):
+    with pytest.raises(Refusal, match=r"ninja-build .*: dpkg was interrupted, .*'dpkg --configure -a'"):
         install.ensure("test")
     heard = capsys.readouterr()
     assert len(heard.err.splitlines()) == 1 and "that need them are skipped" in heard.err
@@ -228,7 +223,7 @@ def test_passwordless_sudo_installs_through_the_proxy(cloud_user):
 def test_without_sudo_the_remedy_names_only_packages_that_the_system_has(cloud_user, monkeypatch):
     (cloud_user / "denied").touch()
     (cloud_user / "apt-cache").write_text("#!/bin/sh\nprintf 'chromium:\\n  Candidate: 1\\n'\n")
-    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* g\+\+ .* chromium") as error:
+    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* ninja-build .* chromium") as error:
         install.ensure("test")
     assert "chromium-headless-shell" not in str(error.value)
     monkeypatch.setattr(apt.shutil, "which", lambda name: name != "sudo")

@@ -86,7 +86,7 @@ def test_the_tests_of_the_tools_are_not_inputs_of_the_site():
 
 def test_the_chapters_are_served_before_any_compiler_is_installed():
     first = {need.name for need in needs.GROUPS["text"]}
-    assert not first & {"g++", "clang-19", "cmake", "graphviz", "npm"}
+    assert not first & {"gcc", "clang-19", "cmake", "graphviz"}
     assert first < {need.name for need in needs.GROUPS["read"]}
 
 

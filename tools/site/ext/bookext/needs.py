@@ -28,7 +28,11 @@ def rows(reading: bool) -> Iterator[tuple[str, str, str]]:
     for (use, without), grouped in groupby(chosen, lambda need: (need.use, need.without)):
         same_use = list(grouped)
         purpose = " ".join([_sentence(use), *(need.why for need in same_use if need.why)])
-        yield ", ".join(need.name for need in same_use), purpose, _sentence(without)
+        yield ", ".join(map(_name, same_use)), purpose, _sentence(without)
+
+
+def _name(need: needs.Need) -> str:
+    return f"``toolchain.sh {need.name}``" if need.is_toolchain else need.name
 
 
 def _sentence(text: str) -> str:
