@@ -1,4 +1,4 @@
-"""An arm64 machine for the checks: the cross compiler builds its programs, and qemu-user runs them.
+"""An arm64 machine for the checks: clang builds its programs, and qemu-user runs them.
 
 Nothing is registered with the kernel. Where another program must start an arm64 program, a shell
 script that calls qemu takes the arm64 program's place.
@@ -17,6 +17,7 @@ from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake
+from book.grading import cross
 from weave.files import write_if_changed
 
 BUILD_DIR = BUILD / "test" / "arm64"
@@ -56,28 +57,34 @@ def unavailable_reason() -> str:
     """Returns why arm64 cannot be emulated here, or an empty string."""
     if platform.machine() != "x86_64":
         return "arm64 is emulated only on x86-64; the other checks test this machine directly"
-    lacking = [name for name in (f"{TRIPLE}-g++", QEMU[0], CLANG) if not shutil.which(name)]
+    lacking = [name for name in (QEMU[0], CLANG) if not shutil.which(name)]
+    lacking += [] if cross.other_machine() else ["toolchain.sh cross"]
     lacking += [] if GOOGLETEST.is_dir() else [str(GOOGLETEST)]
     return f"not installed: {', '.join(lacking)}" if lacking else ""
 
 
 def prepare() -> None:
     """Writes the toolchain file and the commands, and compiles GoogleTest once."""
+    flags, link_flags = cross.flags_for("aarch64"), cross.link_flags_for("aarch64")
     write_if_changed(
         TOOLCHAIN,
         "set(CMAKE_SYSTEM_NAME Linux)\nset(CMAKE_SYSTEM_PROCESSOR aarch64)\n"
         f"set(CMAKE_CXX_COMPILER_TARGET {TRIPLE})\n"
+        f'set(CMAKE_CXX_FLAGS_INIT "{shlex.join(flags)}")\n'
+        f'set(CMAKE_EXE_LINKER_FLAGS_INIT "{shlex.join(link_flags)}")\n'
         f'set(CMAKE_PREFIX_PATH "{BUILD_DIR}")\n',
     )
     write_if_changed(
         COMMANDS / "sitecustomize.py", 'import platform\nplatform.machine = lambda: "aarch64"\n'
     )
-    clang = shlex.join([str(shutil.which(CLANG)), f"--target={TRIPLE}", f"-B{LIBRARIES}"])
+    clang = shlex.join([str(shutil.which(CLANG)), f"-B{LIBRARIES}"])
+    # The last flags count, so they replace those for this machine's GCC.
+    target = shlex.join([*flags, *link_flags, "-Wno-unused-command-line-argument"])
     python = shlex.quote(sys.executable)
     scripts = {
         "wrap-arm64": WRAP,
-        CLANG: f'{clang} "$@"\n{LINK}',
-        "python3": f'PYTHONPATH=$PYTHONPATH:{shlex.quote(str(COMMANDS))} exec {python} "$@"\n',
+        CLANG: f'{clang} "$@" {target}\n{LINK}',
+        "python3.15": f'PYTHONPATH=$PYTHONPATH:{shlex.quote(str(COMMANDS))} exec {python} "$@"\n',
         **{name: f'exec {TRIPLE}-{name} "$@"\n' for name in ("ar", "nm")},
         "addr2line": ADDR2LINE,
     }
@@ -93,7 +100,7 @@ def _archive(archive: Path, source: Path) -> None:
     if archive.exists() and archive.stat().st_mtime > source.stat().st_ctime:
         return
     compiled = archive.with_suffix(".o")
-    flags = [f"--target={TRIPLE}", f"-I{source.parents[1]}"]
+    flags = [*cross.flags_for("aarch64"), f"-I{source.parents[1]}"]
     run([CLANG, *flags, "-c", source, "-o", compiled])
     run([f"{TRIPLE}-ar", "rcs", archive, compiled])
 

@@ -21,6 +21,7 @@ from book.common.refusal import Refusal
 from book.exercises import checker
 from book.grading import handed_in, symbols, watching
 from book.grading.invalid_submission import REFUSED, InvalidSubmission
+from book.setup import gcc
 
 MANIFEST = "exercise.json"
 MODULE = ".judge/raftetcd.wasm"  # the server, for the exercises at the prompt
@@ -127,12 +128,15 @@ class Programs:
 
 
 def _for_this_system(words: list[str]) -> list[str]:
-    """Adapts a command to this system's library folder, compiler and linkers."""
+    """Adapts a command to this system's library folders, compiler and linkers."""
     if "++" in words[0] and not shutil.which(words[0]):
         words = [PORTABLE_COMPILER, *words[1:]]
     linkers = [word.removeprefix("--ld-path=") for word in words if word.startswith("--ld-path=")]
     if not all(map(shutil.which, linkers)):
         words = [word for word in words if not word.startswith(("--ld-path=", "-Wl,--threads="))]
+    if "++" in words[0]:
+        flags = gcc.compile_flags(words[0]) if "-c" in words else gcc.link_flags(words[0])
+        words = [words[0], *flags, *words[1:]]
     return [_library(words[0], word) for word in words]
 
 

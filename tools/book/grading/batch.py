@@ -258,11 +258,11 @@ def prepare(course: Course, box: Sandbox) -> dict[Paper, GradingSetup]:
     with terminal.Step("Checking that the solutions pass the tests") as step:
         for number, paper in enumerate(papers):
             step.at(number, len(papers), paper.exercise.id)
-            programs[paper] = _validated(paper, box)
+            programs[paper] = validated(paper, box)
     return programs
 
 
-def _validated(paper: Paper, box: Sandbox) -> GradingSetup:
+def validated(paper: Paper, box: Sandbox) -> GradingSetup:
     """Validates one set of tests, so that a mistake in a test or mutant costs no student points."""
     prepared_paper = prepared.prepare(paper)
     stamp = paper.folder / f"counts-{'wrapped' if box.uses_bubblewrap else 'bare'}.json"

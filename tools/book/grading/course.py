@@ -193,10 +193,11 @@ def load(
         if submitted_at is None
         else times.from_platform(submitted_at, _zone(file, data), extended_to)
     )
-    unvaried = (f"{model.EVENING}/", f"{milestones.KIND}/")
-    if data.get("seed") and not all(t["id"].startswith(unvaried) for t in data["exercise"]):
-        install.ensure("exercise")  # making a variant runs its scenario
     everything = model.load_all()
+    at_prompt = (exercise.id for exercise in everything if exercise.task)
+    uncompiled = (f"{model.EVENING}/", f"{milestones.KIND}/", *at_prompt)
+    if data.get("seed") and not all(t["id"].startswith(uncompiled) for t in data["exercise"]):
+        install.ensure("exercise")  # making a variant runs its scenario
     items = tuple(_item(file, table, data, everything) for table in data["exercise"])
     ids = [item.exercise.id for item in items]
     if duplicate := next((name for name in ids if ids.count(name) > 1), ""):

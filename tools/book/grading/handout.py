@@ -13,27 +13,25 @@ import platform
 import re
 import tempfile
 import textwrap
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from functools import cache
 from pathlib import Path
 
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
-from book.cpp import cmake
 from book.exercises import assistants, grades, grading, scripts, solutions, steps, workspace
 from book.exercises.model import Exercise
 from book.grading import course as courses
-from book.grading import kit, lateness, node_toolchains, origin, variant, workflow
-from book.grading.at_home import PORTABLE_COMPILER
+from book.grading import batch, kit, lateness, node_toolchains, origin, sandbox, variant, workflow
 from book.grading.course import Course, Item
 from book.setup import install
 
 TEMPLATES = Path(__file__).with_name("for_students")
-PACKAGES = (  # Debian packages, besides the compiler
-    "python3 nodejs libgtest-dev libgmock-dev libcpp-httplib-dev libssl-dev "
-    "libmicrohttpd-dev nlohmann-json3-dev libcli11-dev libnghttp2-dev libwslay-dev liblmdb-dev "
-    "libyaml-dev libcrypt-dev zlib1g-dev"
+TEST_PACKAGES = "libgtest-dev libgmock-dev"  # for every exercise that ./check compiles
+SERVER_PACKAGES = (  # for those that link any other library
+    "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libcli11-dev "
+    "libnghttp2-dev libwslay-dev liblmdb-dev libyaml-dev libcrypt-dev zlib1g-dev"
 )
 SYSTEMS = {  # by code name, which is also the tag of the dev container's image
     "bookworm": "Debian 12",
@@ -68,7 +66,8 @@ def write(
         terminal.line(grading.release_advice(shown(file)))
     for concern in (*course.concerns, *lateness.offset_concerns(course)):
         terminal.warn(str(concern))
-    install.ensure("handout" if any(item.is_of_chapter for item in course.items) else "text")
+    checked = [item for item in course.items if item.is_of_chapter]
+    install.ensure(_group([item.exercise for item in checked]))
     scripts.prepare([item.exercise for item in course.items])
     directory.parent.mkdir(parents=True, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=directory.parent, prefix=".handout-") as scratch:
@@ -78,7 +77,7 @@ def write(
                 step.at(number, len(course.items), item.exercise.id)
                 if item.is_of_chapter:
                     kit.write(item.exercise, staging / item.exercise.id)
-            write_texts(course, staging)
+            write_texts(course, staging, {i.exercise.id for i in checked if _is_undivided(i)})
         build_pages(file, course.chapters, staging / PAGES)
         _reject_leaked_answers(course, staging)
         if directory.exists():
@@ -111,12 +110,24 @@ def write(
         )
 
 
-def write_texts(course: Course, staging: Path) -> None:
-    """Writes the files that need neither a compiler nor Sphinx."""
+def _group(exercises: list[Exercise]) -> str:
+    """Returns the group of dependencies that handing out these exercises needs."""
+    kinds = {exercise.kind for exercise in exercises if not exercise.task}
+    return "handout" if kinds - {"predict"} else "exercise" if kinds else "text"
+
+
+def _is_undivided(item: Item) -> bool:
+    """Returns whether the grader passes or fails the exercise as a whole, despite `partial`."""
+    return item.partial and len(batch.validated(item.papers[0], sandbox.find()).scored_parts) < 2
+
+
+def write_texts(course: Course, staging: Path, undivided: Collection[str] = ()) -> None:
+    """Writes the files that need neither a compiler nor Sphinx. The exercises `undivided` have
+    only one part that earns points."""
     for item in course.items:
         files = _files(item.exercise) if item.is_of_chapter else {workspace.BRIEF: _brief(item)}
         workspace.write(staging / item.exercise.id, files)
-    _write_top_level_files(course, staging)
+    _write_top_level_files(course, staging, undivided)
 
 
 def _files(exercise: Exercise) -> dict[str, str]:
@@ -166,24 +177,34 @@ def _brief(item: Item) -> str:
     )
 
 
-def _write_top_level_files(course: Course, staging: Path) -> None:
+def _write_top_level_files(course: Course, staging: Path, undivided: Collection[str]) -> None:
     rows = "".join(
         f"* `{item.exercise.id}`: {item.exercise.title}, about {_duration(item)}"
         + f", {grades.plain(item.points + item.hidden_points)} points"
-        + ", with partial credit" * item.partial
+        + ", with partial credit" * (item.partial and item.exercise.id not in undivided)
         + (f", due {item.due:%Y-%m-%d %H:%M %Z}\n" if item.due else "\n")
         for item in course.items
     )
     checked = [item.exercise.id for item in course.items if item.is_of_chapter]
     if len(checked) < len(course.items):
         rows += (TEMPLATES / "ELSEWHERE.md").read_text("utf-8")
+    compiles = any(kit.compiles_at_home(i.exercise) for i in course.items if i.is_of_chapter)
+    programs = "python node" + " gcc clang" * compiles
+    set_up = [f"sudo sh {kit.GRADER_DIR}/toolchain.sh {programs}"]
+    packages = TEST_PACKAGES + f" {SERVER_PACKAGES}" * kit.links_other_libraries(staging)
+    set_up += ["sudo apt-get update", f"sudo apt-get install -y {packages}"] * compiles
+    at_prompt = any(item.exercise.task for item in course.items)
     values = {
+        "@CXX@\n": (TEMPLATES / "CXX.md").read_text("utf-8") * compiles,
+        "@PAGE_ZIP@\n": (TEMPLATES / "PAGE_ZIP.md").read_text("utf-8") * at_prompt,
         "@TITLE@": course.title or "Exercises",
         "@EXERCISES@\n": rows,
         "@LATE@\n": lateness.rules(course),
         "@IN_BROWSER@\n": _in_browser(course),
         "@BOOK@\n": origin.instructions(),
-        "@PACKAGES@": f"{_compiler_package()} {PACKAGES}",
+        "@PROGRAMS@": programs,
+        "@SET_UP@": " && ".join(set_up),
+        "@SET_UP_LINES@": "\n    ".join(set_up),
         "@CODE_NAME@": _code_name(),
         "@SYSTEM@": SYSTEMS[_code_name()],
         "@FIRST@": next(iter(checked), ""),
@@ -209,17 +230,10 @@ def _write_top_level_files(course: Course, staging: Path) -> None:
     workspace.write(staging, {".gitignore": "build/\n", ".gitattributes": "* -text\n"} | rules)
     workspace.write(staging, workflow.files(course))
     if checked:
-        kit.write_grader(staging, any(item.exercise.task for item in course.items))
+        kit.write_grader(staging, at_prompt)
         kit.pin_container(staging)
         for name in SCRIPTS:
             (staging / name).chmod(0o755)
-
-
-def _compiler_package() -> str:
-    """Returns an argument of `apt-get satisfy`: the teacher's compiler, or else the one that all
-    supported systems have."""
-    compilers = dict.fromkeys((cmake.quick_compiler() or "g++", PORTABLE_COMPILER))
-    return "'" + "|".join(name.replace("clang++", "clang") for name in compilers) + "'"
 
 
 def _code_name() -> str:

@@ -24,10 +24,11 @@ from book.exercises import checker, judge, scripts, workspace
 from book.exercises.build_tree import SOURCE, BuildTree
 from book.exercises.model import Exercise
 from book.grading import cross, prepared, symbols
-from book.grading.at_home import BUILD, MACHINES, MANIFEST, MODULE, MUTANTS_DIR
+from book.grading.at_home import BUILD, MACHINES, MANIFEST, MODULE, MUTANTS_DIR, SYSTEM_LIBRARY
 from book.grading.handed_in import GIVEN
 from book.grading.prepared import Paper, Prepared
 from book.scenes import scenario_files
+from book.setup import gcc, toolchain
 from weave.digests import digest
 
 GRADER_DIR = ".judge"
@@ -51,6 +52,7 @@ def write_grader(staging: Path, has_scripts: bool = False) -> None:
             seen.add(script)
             pending += _imported(script)
     texts = {str(path.relative_to(ROOT)): path.read_text("utf-8") for path in seen}
+    texts[toolchain.SCRIPT.name] = toolchain.SCRIPT.read_text("utf-8")
     workspace.write(staging / GRADER_DIR, texts | {"package.json": '{"type": "module"}\n'})
 
 
@@ -80,9 +82,9 @@ def write(exercise: Exercise, folder: Path) -> None:
     elif (prepared_paper := prepared.prepare(Paper(exercise))) is None:
         _hash_answer(exercise, request["exercise"], "says")
     elif exercise.kind == "compose":
-        shutil.copy2(prepared_paper.paper.folder / prepared.PROGRAM, given)
+        _program(exercise, platform.machine(), given)
         manifest["program"] = prepared.PROGRAM
-        manifest["machines"] = _machines(exercise, given, partial(_cross_program, exercise))
+        manifest["machines"] = _machines(exercise, given, partial(_program, exercise))
     else:
         request["names"] = {old: new for old, new in request["names"].items() if old[0] != "/"}
         if request["exercise"]["invariant"]:
@@ -93,17 +95,32 @@ def write(exercise: Exercise, folder: Path) -> None:
     workspace.write(given, {MANIFEST: json.dumps(manifest)})
 
 
+def compiles_at_home(exercise: Exercise) -> bool:
+    """Returns whether ./check needs a compiler for the exercise."""
+    return exercise.kind in ("fill", "hunt", "kill")
+
+
+def links_other_libraries(staging: Path) -> bool:
+    """Returns whether ./check links a library of the system besides GoogleTest."""
+    steps = (step for each in _manifests(staging) for step in each.get("steps", []))
+    found = (SYSTEM_LIBRARY.match(word) for step in steps for word in step)
+    return any(each and not each[1].startswith(("libgtest", "libgmock")) for each in found)
+
+
+def _manifests(staging: Path) -> list[dict[str, Any]]:
+    return [json.loads(p.read_text("utf-8")) for p in staging.glob(f"*/*/{GIVEN}/{MANIFEST}")]
+
+
 def pin_container(staging: Path) -> None:
     """If an exercise is compiled only for this machine, the container must emulate this machine."""
     native = platform.machine()
-    manifests = (json.loads(p.read_text("utf-8")) for p in staging.glob(f"*/*/{GIVEN}/{MANIFEST}"))
-    if native not in MACHINES or all(each.get("machines") != [native] for each in manifests):
+    if native not in MACHINES or all(m.get("machines") != [native] for m in _manifests(staging)):
         return
     settings = json.loads((staging / CONTAINER).read_text("utf-8"))
     settings["runArgs"] = [f"--platform={PLATFORMS[native]}"]
     workspace.write(staging, {CONTAINER: json.dumps(settings, indent=2, ensure_ascii=False) + "\n"})
     (other,) = MACHINES.keys() - {native}
-    remedy = f" To avoid that, install g++-{other.replace('_', '-')}-linux-gnu and hand out again."
+    remedy = " To avoid that, run sudo sh tools/toolchain.sh clang cross, and hand out again."
     terminal.warn(
         f"The handout is not compiled for {MACHINES[other]}. Students with such a machine must "
         f"open it in its dev container, where Docker emulates {MACHINES[native]} slowly."
@@ -126,7 +143,8 @@ def _machines(exercise: Exercise, given: Path, build: Callable[[str, Path], None
     return [native, other]
 
 
-def _cross_program(exercise: Exercise, machine: str, out: Path) -> None:
+def _program(exercise: Exercise, machine: str, out: Path) -> None:
+    """Writes the program that plays a scenario. It runs on a machine without the book's GCC."""
     tree = BuildTree(exercise)
     with tree.locked():
         if exercise.expects:
@@ -135,7 +153,13 @@ def _cross_program(exercise: Exercise, machine: str, out: Path) -> None:
             native = tree.own("judge.cpp")
         commands = _ninja_commands(native.parent, native.name)
         commands = [[_relative(word, native.parent) for word in words] for words in commands]
-        cross.build_program(machine, commands, native.parent, out / prepared.PROGRAM)
+        if machine != platform.machine():
+            cross.build_program(machine, commands, native.parent, out / prepared.PROGRAM)
+            return
+        link = [*cross.portable(commands[-1]), *gcc.compile_flags(commands[-1][0]), *gcc.STATIC]
+        link[link.index("-o") + 1] = str(out.resolve() / prepared.PROGRAM)
+        if not (done := process.run(link, cwd=native.parent, timeout=600)).ok:
+            raise Refusal(f"the program of {exercise.id} cannot be linked:\n{done.tail(8)}")
 
 
 def _cross_objects(
@@ -207,9 +231,10 @@ def _commands(prepared_paper: Prepared, given: Path) -> list[list[str]]:
     """Returns the commands that build the program, with paths relative to the tree."""
     # A char is signed on x86-64 and unsigned on arm64. The flag selects the grader's signedness.
     char = "-funsigned-char" if platform.machine() == "aarch64" else "-fsigned-char"
+    commands = _ninja_commands(prepared_paper.tree() / BUILD, prepared_paper.target)
     return [
         [tool, *[char] * ("-c" in words), *(_moved(word, prepared_paper, given) for word in words)]
-        for tool, *words in _ninja_commands(prepared_paper.tree() / BUILD, prepared_paper.target)
+        for tool, *words in map(gcc.without_flags, commands)
     ]
 
 

@@ -51,7 +51,7 @@ def find() -> Toolchains:
         needed += [rust / "bin", rust / "lib"]  # a prefix such as ~/.local also has private files
         settings += ["CARGO_NET_OFFLINE=true", "CARGO_BUILD_JOBS=2"]
     homes.append(prefixes.PYTHON)
-    needed += [*prefixes.of_python(), *prefixes.of_cmake()]
+    needed += [*prefixes.of_python(), *prefixes.of_cmake(), *prefixes.of_node()]
     path = ":".join([*(f"{home}/bin" for home in homes), "/usr/local/bin", "/usr/bin", "/bin"])
     mounts = (Mount(it, it) for it in needed if it.is_dir() and not it.is_relative_to("/usr"))
     return Toolchains(tuple(mounts), (*settings, f"PATH={path}"))

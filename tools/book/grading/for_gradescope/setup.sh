@@ -3,5 +3,5 @@
 # tests, and runs them on the solutions.
 set -eu
 cd "$(dirname "$0")/book"
-sh tools/toolchain.sh python cmake
+sh tools/toolchain.sh python gcc cmake node clang
 sh ./book autograder --prepare

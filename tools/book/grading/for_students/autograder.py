@@ -28,7 +28,7 @@ shutil.copytree(Path.cwd(), submission / "sheet", symlinks=True)
 (place / "course.toml").write_text(COURSE, encoding="utf-8")
 sudo = ["sudo", "--preserve-env=http_proxy,https_proxy,no_proxy"]
 command = sudo if os.geteuid() else []  # the sandbox needs root
-subprocess.run([*command, "sh", book / "tools/toolchain.sh", "python", "cmake"], check=True)
+subprocess.run([*command, "sh", book / "tools/toolchain.sh"], check=True)
 command += [str(book / "book"), "grade", "--submissions", str(submission), "--out", str(marks)]
 subprocess.run([*command, "--course", str(place / "course.toml")], check=True)
 

@@ -10,12 +10,12 @@ jobs:
     timeout-minutes: 60
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { path: handed-in/sheet }
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { repository: "@BOOK@", ref: "@COMMIT@", path: book }
-      - run: sh book/tools/toolchain.sh python cmake
-      - uses: actions/cache@v5
+      - run: sh book/tools/toolchain.sh
+      - uses: actions/cache@v6
         with:
           path: book/build
           key: "@COMMIT@-${{ hashFiles('handed-in/sheet/course.toml') }}"

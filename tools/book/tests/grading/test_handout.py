@@ -1,6 +1,7 @@
 """Tests that students can work with a handout, and that it contains no answer."""
 
 import json
+import os
 import platform
 import re
 import subprocess
@@ -13,6 +14,7 @@ from book.common.paths import EXERCISES, ROOT
 from book.common.refusal import Refusal
 from book.exercises import model, solutions, workspace
 from book.grading import at_home, course, cross, handout, submissions
+from book.setup import gcc
 
 COURSE = 'title = "First sheet"\n'
 HUNT = '[[exercise]]\nid = "say-why"\n'
@@ -60,8 +62,10 @@ def test_supplied_text_covers_the_sources_that_students_receive(exercises, hando
 def test_the_container_installs_the_packages_of_the_readme(handout_dir):
     container = json.loads((handout_dir / ".devcontainer" / "devcontainer.json").read_text())
     assert container["name"] == "First sheet"
-    assert handout.PACKAGES in container["postCreateCommand"]
-    assert handout.PACKAGES in (handout_dir / "README.md").read_text()
+    commands, readme = container["postCreateCommand"], (handout_dir / "README.md").read_text()
+    assert all(f"    {command}\n" in readme for command in commands.split(" && "))
+    assert "toolchain.sh python node gcc clang" in commands and "libgtest-dev" in commands
+    assert "httplib" not in commands  # no exercise of this sheet links it
     for file in container["customizations"]["codespaces"]["openFiles"]:
         assert (handout_dir / file).is_file()
 
@@ -88,6 +92,22 @@ def test_the_check_script_fails_the_starter_and_passes_the_solution(exercises, h
     assert submissions.files(hunt, handout_dir) == solutions.solution(hunt)
     assert not submissions.unread(hunt, handout_dir)  # no supplied file is reported
     assert check(handout_dir, "no/such")[0] == 2
+
+
+def test_no_path_of_the_teachers_gcc_is_handed_out(handout_dir):
+    manifests = [path.read_text() for path in handout_dir.rglob(at_home.MANIFEST)]
+    assert manifests and not any(str(gcc.folder_of("libgcc.a")) in text for text in manifests)
+
+
+def test_check_names_an_old_compiler_and_works_without_its_execute_bit(handout_dir, tmp_path):
+    (tmp_path / "g++").write_text("#!/bin/sh\necho 12.2.0\n")
+    (tmp_path / "g++").chmod(0o755)
+    env = os.environ | {"PATH": f"{tmp_path}:{os.environ['PATH']}"}
+    command = ["sh", "check", "say-why"]
+    done = subprocess.run(command, cwd=handout_dir, env=env, capture_output=True, text=True)
+    line = r"GCC 16 is needed, but \S+ is 12.2.0 — run: (sudo )?sh .judge/toolchain.sh gcc\n"
+    assert done.returncode == 2 and re.fullmatch(line, done.stderr)
+    assert "`sh check`" in (handout_dir / "README.md").read_text()
 
 
 def test_an_exercise_that_answers_another_is_refused(exercises, tmp_path, monkeypatch):
@@ -178,13 +198,13 @@ def test_without_a_cross_compiler_the_container_emulates(
 ):
     (other,) = at_home.MACHINES.keys() - {platform.machine()}
     monkeypatch.setattr(cross, "other_machine", lambda: other if fault == "broken" else "")
-    monkeypatch.setattr(cross, "_compiler", lambda machine, native: ["false"])
+    monkeypatch.setattr(cross, "_compiler", lambda machine: ["false"])
     (tmp_path / "course.toml").write_text(KILL)
     sheet = tmp_path / "students"
     handout.write(tmp_path / "course.toml", sheet, no_pages)
     output = " ".join("".join(capsys.readouterr()).split())
     assert "must open it in its dev container" in output
-    assert ("install g++-" if fault == "absent" else "the cross compiler failed") in output
+    assert ("toolchain.sh clang cross" if fault == "absent" else "the cross compiler failed") in output
     assert container_of(sheet)["runArgs"][0].startswith("--platform=linux/")
     assert not list(sheet.rglob(other))
     monkeypatch.setattr(at_home.platform, "machine", lambda: other)
@@ -194,7 +214,8 @@ def test_without_a_cross_compiler_the_container_emulates(
 
 def test_a_student_needs_neither_the_teachers_linker_nor_its_library_folder():
     command = ["g++", "--ld-path=/absent/ld", "-Wl,--threads=1", "/usr/lib/z-linux-gnu/libgtest.a"]
-    compiler, library = at_home._for_this_system(command)
+    compiler, rpath, library = at_home._for_this_system(command)
+    assert [rpath] == gcc.link_flags(compiler)
     assert compiler == "g++" and library.endswith("/libgtest.a") and "z-linux" not in library
     with pytest.raises(Refusal, match="libabsent.so is not installed"):
         at_home._for_this_system(["g++", "/usr/lib/z-linux-gnu/libabsent.so"])
@@ -218,5 +239,5 @@ def test_nothing_is_overwritten(exercises, tmp_path):
 
 
 def test_a_system_without_the_teachers_compiler_uses_the_portable_one():
-    assert at_home._for_this_system(["clang++-1", "-c"]) == [at_home.PORTABLE_COMPILER, "-c"]
+    assert at_home._for_this_system(["clang++-1", "-c"])[0] == at_home.PORTABLE_COMPILER
     assert at_home._for_this_system(["g++", "-c"]) == ["g++", "-c"]

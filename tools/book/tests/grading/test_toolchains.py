@@ -45,9 +45,9 @@ def test_ninja_can_call_cmake_by_its_real_path_in_the_sandbox(bubblewrap):
     assert inside == subprocess.check_output(cmake, text=True)
 
 
-def test_the_modules_of_a_handout_have_the_syntax_of_python_3_11(tmp_path):
-    kit.write_grader(tmp_path)
-    modules = list(tmp_path.rglob("*.py"))
-    assert modules
-    for module in modules:
-        ast.parse(module.read_text("utf-8"), module, feature_version=(3, 11))
+def test_a_project_can_run_the_node_on_the_path(bubblewrap):
+    mounts = [sandbox.Mount(ROOT / "examples", node_build.SANDBOX_DIR)]
+    limits = sandbox.Limits(memory=2**40)
+    prefix = node_build._sandboxed(SimpleNamespace(kind="script"), bubblewrap, mounts, limits)
+    version = subprocess.check_output(["node", "--version"])
+    assert subprocess.check_output([*prefix, "node", "--version"]) == version

@@ -309,10 +309,10 @@ def one_sandbox(monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.fixture(autouse=True)
 def no_compiler(monkeypatch: pytest.MonkeyPatch) -> None:
     """Gives the Fill's result without a build. test_uncompiled.py uses the real compiler."""
-    validated, check_answer = batch._validated, marks.check_answer
+    validated, check_answer = batch.validated, marks.check_answer
     unbuilt, broken = marks.GradingSetup(None, frozenset()), Verdict(False, ["✗"], broken=True)
     monkeypatch.setattr(
-        batch, "_validated", lambda p, box: unbuilt if p.exercise.id == OTHER else validated(p, box)
+        batch, "validated", lambda p, box: unbuilt if p.exercise.id == OTHER else validated(p, box)
     )
     monkeypatch.setattr(
         marks,
