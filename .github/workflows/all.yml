@@ -15,13 +15,11 @@ jobs:
       matrix: { shard: [1, 2, 3, 4, 5, 6] }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates bzip2
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # the check `update` builds an earlier commit
       - run: git config --global --add safe.directory "$PWD"
-      - run: sh tools/toolchain.sh python cmake
-      - uses: actions/setup-node@v6
-        with: { node-version: "26", package-manager-cache: false }
-      - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
+      - run: sh tools/toolchain.sh
+      - uses: actions/setup-go@v7 # without Go, the comparisons with etcd are skipped
         with: { go-version: "1.27", cache: false }
       - uses: mamba-org/setup-micromamba@v3 # the check `kubernetes` downloads its programs with it
         with: { init-shell: none }

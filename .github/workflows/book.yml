@@ -1,10 +1,10 @@
-# Tests every push; publishes the site from main, and attaches the packages to a release.
+# Tests every push; then publishes the site from main, and attaches the packages to a release.
 name: book
 on:
   push: { branches: [main] }
   release: { types: [published] }
   pull_request:
-  workflow_dispatch: # a fork has no push of its own yet
+  workflow_dispatch:
 
 jobs:
   test:
@@ -15,16 +15,14 @@ jobs:
     env: { BOOK_REPOSITORY: "${{ github.server_url }}/${{ github.repository }}" }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 } # some checks build an earlier release
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
-      - run: sh tools/toolchain.sh python cmake
-      - uses: actions/setup-node@v6
-        with: { node-version: "26", package-manager-cache: false }
-      - uses: actions/setup-go@v6 # without Go, the comparisons with etcd are skipped
+      - run: sh tools/toolchain.sh
+      - uses: actions/setup-go@v7 # without Go, the comparisons with etcd are skipped
         with: { go-version: "1.27", cache: false }
-      - uses: actions/cache@v5
+      - uses: actions/cache@v6
         with:
           path: |
             ~/.cache/ccache
@@ -36,23 +34,18 @@ jobs:
       - run: >-
           .ci/forbid-skips ./book test --only prompt-terminal --only prompt-etcdctl
           --only etcd-stack --only etcd-recovery
-          --only compiler --only listings --only complete-site --only webkit --only commands
+          --only listings --only webkit --only commands
       - if: always()
         run: df -h .
-      - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV" # never publish without etcd's source
+      - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV"
       - run: ./book test --only core --only etcd-names # core now runs etcd's own test scripts
-      - run: echo "BOOK_URL=${CUSTOM:-https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}}" >> "$GITHUB_ENV"
-        env: { CUSTOM: "${{ vars.BOOK_URL }}" }
-      - run: ./book read --no-serve --language zh
-      - run: ./book pdf
-      - run: ./book epub
+      - if: github.event_name == 'release'
+        run: ./book read --no-serve --language zh && ./book pdf && ./book epub
       - if: github.event_name == 'release'
         run: ./book package --language zh --try
       - if: github.event_name == 'release'
         uses: actions/upload-artifact@v7
         with: { name: packages, path: build/packages }
-      - uses: actions/upload-pages-artifact@v5
-        with: { path: build/site, retention-days: 30 } # as long as a failed job can be rerun
 
   long-checks:
     name: ${{ matrix.name }}
@@ -70,13 +63,11 @@ jobs:
               --only asan --only tsan --only optimised-build --only simulation --only power-cuts
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
+      - uses: actions/checkout@v7
         with: { fetch-depth: 0 }
       - run: git config --global --add safe.directory "$PWD"
-      - run: sh tools/toolchain.sh python cmake
-      - uses: actions/setup-node@v6
-        with: { node-version: "26", package-manager-cache: false }
-      - uses: actions/cache@v5
+      - run: sh tools/toolchain.sh
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/ccache
           key: ${{ matrix.name }}-${{ github.sha }}
@@ -91,23 +82,8 @@ jobs:
   publish:
     if: github.ref == 'refs/heads/main'
     needs: [test, long-checks]
-    runs-on: ubuntu-latest
-    concurrency:
-      group: pages # no other run may publish between the two steps
-      queue: max # otherwise an older run could cancel the newest while that one waits
     permissions: { contents: read, pages: write, id-token: write }
-    environment: { name: github-pages, url: "${{ steps.publish.outputs.page_url }}" }
-    steps:
-      - id: main
-        name: Find the newest commit, because an older run may finish later or be repeated
-        run: |
-          sha=$(gh api "repos/$GITHUB_REPOSITORY/git/ref/heads/main" --jq .object.sha)
-          echo "sha=$sha" >> "$GITHUB_OUTPUT"
-          [ "$sha" = "$GITHUB_SHA" ] || echo "::notice::Not published, because main is now at $sha."
-        env: { GH_TOKEN: "${{ github.token }}" }
-      - id: publish
-        if: steps.main.outputs.sha == github.sha
-        uses: actions/deploy-pages@v5
+    uses: ./.github/workflows/publish.yml
 
   attach:
     if: github.event_name == 'release'

@@ -17,8 +17,8 @@ jobs:
       matrix: { part: [0, 1, 2, 3, 4, 5, 6, 7] }
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
-      - run: sh tools/toolchain.sh python cmake
+      - uses: actions/checkout@v7
+      - run: sh tools/toolchain.sh python gcc cmake
       - run: |
           first=$(((${{ github.run_number }} * 8 + ${{ matrix.part }}) * 1000000 + 1))
           ./book simulate "$first..$((first + 999999))" --json | tee "part${{ matrix.part }}.json"
@@ -38,8 +38,8 @@ jobs:
     container: debian:12
     steps:
       - run: apt-get update && apt-get install -y --no-install-recommends git ca-certificates
-      - uses: actions/checkout@v6
-      - run: sh tools/toolchain.sh python cmake
+      - uses: actions/checkout@v7
+      - run: sh tools/toolchain.sh python gcc cmake
       - uses: actions/download-artifact@v8
         with: { merge-multiple: true }
       - run: cat part*.json > all.json && ./book simulate --total all.json

@@ -1,20 +1,24 @@
-"""The check `complete-site`: runs the command that builds the published site, in both languages."""
+"""The check `complete-site` runs the command that builds the published site, in both languages.
+The check `published` examines the site that is about to be deployed."""
 
 from __future__ import annotations
 
 import re
 import shutil
+from pathlib import Path
 
 from book.checks import links, pages
-from book.checks.outcome import Context, Outcome, broken
+from book.checks.outcome import Context, Outcome, broken, combined
 from book.common import process
 from book.common.paths import ROOT, SITE
 from book.exercises import model, page
+from book.serving.browsers import chromium
 from book.site import build, player
 from book.translation import editions
 from book.wasm import products
 
 LANGUAGE = "zh"
+OPENED = (*pages.GLANCE, "chinese: a scene", "chinese: an exercise")  # the names of browser tests
 
 
 def check(_: Context) -> Outcome:
@@ -29,20 +33,37 @@ def check(_: Context) -> Outcome:
     )
     if not done.ok or re.search("WARNING|ERROR", done.output):
         return broken(done.output)
+    outcome = _links_and_products(folder)
+    outcome.log = f"{done.output}\n{outcome.log}"
+    return outcome
+
+
+def published(_: Context) -> Outcome:
+    """Builds nothing, so it needs no C++ compiler."""
+    if not (SITE / "index.html").exists():
+        return broken(f"there is no site: ./book read --no-serve --language {LANGUAGE}")
+    opened = pages.driven(
+        "run.mjs", chromium(), "playwright-core", 900, *OPENED, site=SITE, has_player=False
+    )
+    return combined([*map(_links_and_products, ("", editions.named(LANGUAGE).folder)), opened])
+
+
+def _links_and_products(folder: str) -> Outcome:
+    """Checks the edition in `folder`. The links of the English edition include all others."""
     valid, problems = links.check(SITE, folder)
-    omitted = () if pages.REVEAL.exists() else (f"{folder}/slides/",)
+    omitted = () if pages.REVEAL.exists() else (str(Path(folder, "slides")),)
     kept, lost = links.check_released(SITE, omitted=omitted, folder=folder)
     problems += lost
     problems += [f"the site lacks {name}" for name in _missing(folder)]
-    return Outcome(valid + kept, len(problems), "\n".join([done.output, *problems]))
+    return Outcome(valid + kept, len(problems), "\n".join(problems))
 
 
 def _missing(folder: str) -> list[str]:
-    """Returns the missing front pages, and the missing products that this machine can build."""
+    """Returns the front page if it is missing, and the missing products that this machine can build."""
     packs = [products.EXERCISE + each.id for each in model.load_all() if page.packed(each)]
     packs += products.chapters()
     expected = {name for name in (*player.PRODUCTS, *packs) if not products.missing_tools(name)}
     return [
-        *(name for name in ("index.html", f"{folder}/index.html") if not (SITE / name).exists()),
+        *([] if (SITE / folder / "index.html").exists() else [f"{folder}/index.html"]),
         *sorted(expected.difference(player.manifest(SITE, on_demand=False)["products"])),
     ]

@@ -136,7 +136,13 @@ def webkit(_: Context) -> Outcome:
 
 
 def driven(
-    name: str, browser: str, driver: str, timeout: float, *which: str, site: Path = PAGES
+    name: str,
+    browser: str,
+    driver: str,
+    timeout: float,
+    *which: str,
+    site: Path = PAGES,
+    has_player: bool = True,
 ) -> Outcome:
     """Runs a program that drives a browser through the served pages, and counts what it says."""
     for command in ("node", browser):
@@ -155,7 +161,7 @@ def driven(
                 "BOOK_ADDRESS": address,
                 "BOOK_SITE": str(site),
                 "BOOK_FIREFOX": str(shutil.which("firefox-esr")),
-                "BOOK_PROGRAM": str(scenario_files.build_player()),
+                "BOOK_PROGRAM": str(scenario_files.build_player()) if has_player else "",
             },
         )
     numbers = counted(done.output)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import sys
+from dataclasses import dataclass
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken, of_junit
@@ -16,6 +17,36 @@ KUBEADM = TOOLS / "book" / "tests" / "lab" / "kubernetes" / "kubeadm"  # the che
 RAFTCHECK = TOOLS / "book" / "tests" / "raftcheck"  # has checks of its own
 PROJECT_CLASS = TOOLS / "book" / "tests" / "project" / "design"  # the check `project-class`
 COMMANDS = TOOLS / "book" / "tests" / "cli"
+
+
+@dataclass(frozen=True)
+class Suite:
+    """The tests of one check."""
+
+    folder: Path
+    without: tuple[Path, ...] = ()
+
+    def files(self) -> list[Path]:
+        found = self.folder.rglob("*.py")
+        return [path for path in found if not any(map(path.is_relative_to, self.without))]
+
+
+SUITES = {
+    "weave-tests": Suite(TOOLS / "weave" / "tests"),
+    "command-tests": Suite(
+        TOOLS / "book" / "tests", (GRADING, RAFTKV, KUBEADM, RAFTCHECK, PROJECT_CLASS, COMMANDS)
+    ),
+    "commands": Suite(COMMANDS),
+    "cluster": Suite(RAFTKV),
+    "kubeadm": Suite(KUBEADM),
+    "grading": Suite(GRADING),
+    "project-class": Suite(PROJECT_CLASS),
+    "site-tests": Suite(EXTENSIONS / "tests"),
+}
+
+
+def _suite(name: str, env: dict[str, str] | None = None) -> Outcome:
+    return _pytest(name, SUITES[name].folder, without=SUITES[name].without, env=env)
 
 
 def _pytest(
@@ -50,20 +81,19 @@ def _pytest(
 
 
 def weave_tests(_: Context) -> Outcome:
-    return _pytest("weave-tests", TOOLS / "weave" / "tests")
+    return _suite("weave-tests")
 
 
 def command_tests(context: Context) -> Outcome:
-    others = (GRADING, RAFTKV, KUBEADM, RAFTCHECK, PROJECT_CLASS, COMMANDS)
     env = {"PYTEST_ADDOPTS": "-m 'not slow'"} if context.brief else {}
-    outcome = _pytest("command-tests", TOOLS / "book" / "tests", without=others, env=env)
+    outcome = _suite("command-tests", env)
     outcome.brief = context.brief
     return outcome
 
 
 def commands(_: Context) -> Outcome:
     """Starts `./book` for every row of tools/book/tests/cli/table.py."""
-    return _pytest("commands", COMMANDS)
+    return _suite("commands")
 
 
 def raftcheck_tests(
@@ -73,15 +103,15 @@ def raftcheck_tests(
 
 
 def raftkv_tests(program: Path) -> Outcome:
-    return _pytest("cluster", RAFTKV, env={"RAFTKV": str(program)})
+    return _suite("cluster", {"RAFTKV": str(program)})
 
 
 def kubeadm_tests(program: Path) -> Outcome:
-    return _pytest("kubeadm", KUBEADM, env={"RAFTETCD": str(program)})
+    return _suite("kubeadm", {"RAFTETCD": str(program)})
 
 
 def grading(_: Context) -> Outcome:
-    return _pytest("grading", GRADING)
+    return _suite("grading")
 
 
 def worksheet(_: Context) -> Outcome:
@@ -90,10 +120,8 @@ def worksheet(_: Context) -> Outcome:
 
 def project_class(context: Context) -> Outcome:
     """Grades eight generated projects, or all 30 with --only."""
-    return _pytest(
-        "project-class", PROJECT_CLASS, env={} if context.named else {"SMALL_CLASS": "1"}
-    )
+    return _suite("project-class", {} if context.named else {"SMALL_CLASS": "1"})
 
 
 def site_tests(_: Context) -> Outcome:
-    return _pytest("site-tests", EXTENSIONS / "tests")
+    return _suite("site-tests")

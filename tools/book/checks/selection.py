@@ -18,6 +18,7 @@ GROUPS = {
     "breaks": ("breaks-",),
     "stories": ("story-", "repairs-"),
     "tutorial": ("tutorial-",),
+    "readme": ("readme-",),
 }
 
 

@@ -136,8 +136,9 @@ def test(
     deep: bool = typer.Option(
         False,
         "--deep",
-        help="Run the rest of CI: every stage, the chapters' examples, the prompt, the tools' "
-        "tests, the linters, a cluster under faults and a comparison with etcd's Raft.",
+        help="Run the rest of CI: every stage, the chapters' examples, the prompt, the complete "
+        "site, the tools' tests, the linters, a cluster under faults and a comparison with etcd's "
+        "Raft.",
     ),
     everything: bool = typer.Option(
         False, "--all", help="Run every check, reusing results that already passed in this clone."

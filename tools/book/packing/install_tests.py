@@ -4,21 +4,24 @@ find_package."""
 from __future__ import annotations
 
 import base64
+import itertools
 import json
 import re
 import shutil
+import ssl
 import subprocess
 import time
 import urllib.request
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from functools import partial
 from pathlib import Path
 
 from book.cluster import members
-from book.common import local_http, process, sources
+from book.common import process, sources
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
+from book.lab.cluster import pki
 from book.packing import counter_kills
 from book.packing.machines import LocalMachine
 from book.packing.packages import Packages
@@ -53,7 +56,9 @@ def all_tests(
 
 
 def deb(machine: LocalMachine, file: Path, browse: Browse) -> None:
-    _check_installation(machine, machine.install(machine.copy_in(file)), browse)
+    prefix = machine.install(machine.copy_in(file))
+    _check_installation(machine, prefix, browse)
+    _check_secure_cluster(machine, prefix / "bin" / "raftetcd")
     machine.remove()
 
 
@@ -66,14 +71,14 @@ def tarball(machine: LocalMachine, file: Path, browse: Browse) -> None:
 
 
 def fetch_content(machine: LocalMachine) -> None:
-    machine.install_packages("make g++ git")
+    machine.install_packages("make git")
     book = machine.home / "book"
     for file in sources.files():
         copy = machine.local_path(book) / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(file, copy)
     machine.commit_all(book)
-    machine.run("sh", book / "tools/toolchain.sh", "cmake")
+    machine.run("sh", book / "tools/toolchain.sh", "gcc", "cmake")
     build_dir = _build_host_project(
         machine, "fetched", f"-DBOOK_URL=file://{book}", "-DBOOK_COMMIT=main"
     )
@@ -95,7 +100,7 @@ def fetched_counter(machine: LocalMachine) -> None:
 
 
 def installed_counter(machine: LocalMachine, file: Path) -> None:
-    machine.install_packages(f"cmake make g++ {EMBED_PACKAGES}")
+    machine.install_packages(f"make {EMBED_PACKAGES}")
     prefix = machine.install(machine.copy_in(file))
     header = machine.local_path(prefix / "include/raft-step-by-step/raftembed/replica.hpp")
     _expect([path.name for path in header.parent.iterdir()], [header.name])
@@ -112,7 +117,7 @@ def _check_counter(machine: LocalMachine, build_dir: Path, kills: int) -> None:
 
 
 def find_package(machine: LocalMachine, file: Path, *options: str) -> None:
-    machine.install_packages("cmake make g++")
+    machine.install_packages("make")
     prefix = machine.install(machine.copy_in(file))
     machine.install_packages(
         "libcpp-httplib-dev libssl-dev libmicrohttpd-dev nlohmann-json3-dev libyaml-dev"
@@ -145,12 +150,39 @@ def _check_installation(machine: LocalMachine, prefix: Path, browse: Browse) -> 
         _request(f"{address}/kv/color", "PUT", b"blue")
         _expect(_request(f"{address}/kv/color", "GET").strip(), b"blue")
     with _member(machine, prefix / "bin" / "raftetcd") as address:
-        key, value = (base64.b64encode(text).decode() for text in (b"color", b"blue"))
-        _request(f"{address}/v3/kv/put", "POST", json.dumps({"key": key, "value": value}).encode())
-        read = _request(f"{address}/v3/kv/range", "POST", json.dumps({"key": key}).encode())
-        _expect(json.loads(read)["kvs"][0]["value"], value)
+        _check_put(address, address)
     _check_raftcheck(machine, prefix)
     browse(machine.local_path(prefix / "share" / "raft-step-by-step" / "book"))
+
+
+def _check_put(address: str, reader: str, context: ssl.SSLContext | None = None) -> None:
+    """Puts a key through one member's JSON gateway, and reads it through another's."""
+    key, value = (base64.b64encode(text).decode() for text in (b"color", b"blue"))
+    put = json.dumps({"key": key, "value": value}).encode()
+    _request(f"{address}/v3/kv/put", "POST", put, context)
+    read = _request(f"{reader}/v3/kv/range", "POST", json.dumps({"key": key}).encode(), context)
+    _expect(json.loads(read)["kvs"][0]["value"], value)
+
+
+def _check_secure_cluster(machine: LocalMachine, program: Path) -> None:
+    """Three members with TLS. Their transport passes objects between the program's own C++ library
+    and the system's, which cpp-httplib loads."""
+    folder = machine.home / "certificates"
+    identity = pki.Authority(machine.local_path(folder)).server("member")
+    peers = {port: f"https://127.0.0.1:{port + 1}" for port in members.free_ports(3)}
+    flags = ["--initial-cluster", ",".join(f"m{port}={url}" for port, url in peers.items())]
+    files = {"cert": identity.cert, "key": identity.key, "trusted-ca": identity.ca}
+    for kind, file in files.items():
+        flags += [f"--{side}{kind}-file={folder / file.name}" for side in ("", "peer-")]
+    with ExitStack() as stack:
+        addresses = [
+            stack.enter_context(
+                _member(machine, program, port, f"--initial-advertise-peer-urls={url}", *flags)
+            )
+            for port, url in peers.items()
+        ]
+        for address, reader in itertools.permutations(addresses, 2):
+            _check_put(address, reader, identity.client_context())
 
 
 def _check_raftcheck(machine: LocalMachine, prefix: Path) -> None:
@@ -166,11 +198,13 @@ def _check_raftcheck(machine: LocalMachine, prefix: Path) -> None:
 
 
 @contextmanager
-def _member(machine: LocalMachine, program: Path) -> Iterator[str]:
-    """Runs a single-member cluster, and yields its client URL."""
-    [port] = members.free_ports(1)
-    address, data = f"http://127.0.0.1:{port}", machine.home / f"{program.name}-{port}"
-    flags = ["--listen-client-urls", address, "--listen-peer-urls", f"http://127.0.0.1:{port + 1}"]
+def _member(machine: LocalMachine, program: Path, port: int = 0, *tls: str) -> Iterator[str]:
+    """Runs a member, by default as a cluster of its own, and yields its client URL."""
+    port = port or members.free_ports(1)[0]
+    host = f"{'https' if tls else 'http'}://127.0.0.1"
+    address, data = f"{host}:{port}", machine.home / f"{program.name}-{port}"
+    flags = ["--listen-client-urls", address, "--listen-peer-urls", f"{host}:{port + 1}"]
+    flags += [f"--name=m{port}", f"--advertise-client-urls={address}", *tls] if tls else []
     command = machine.command([program, "--data-dir", data, *flags])
     with subprocess.Popen(command, stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as member:
         try:
@@ -182,12 +216,16 @@ def _member(machine: LocalMachine, program: Path) -> Iterator[str]:
             member.kill()
 
 
-def _request(address: str, method: str, body: bytes | None = None) -> bytes:
-    """Sends a request, and retries while the member starts and elects itself."""
+def _request(
+    address: str, method: str, body: bytes | None = None, context: ssl.SSLContext | None = None
+) -> bytes:
+    """Sends a request, and retries while the members start and elect a leader."""
+    direct = urllib.request.ProxyHandler({})
+    opener = urllib.request.build_opener(direct, urllib.request.HTTPSHandler(context=context))
     until = time.monotonic() + TIMEOUT
     while True:
         try:
-            with local_http.urlopen(
+            with opener.open(
                 urllib.request.Request(address, body, method=method), timeout=30
             ) as got:
                 return bytes(got.read())

@@ -283,7 +283,7 @@ async function checkWithoutServer() {
 
 // Only a site that was built with it has it.
 async function checkEdition() {
-  if (!wanted.includes("chinese")) return;
+  if (!wanted.some((word) => word.startsWith("chinese"))) return;
   await checkChinese({ check, open, axe, sideways, root });
   await checkLecture({ check, open, browser, root }, "zh/");
   await checkFrontDoor({ check, browser, root }, "zh/");

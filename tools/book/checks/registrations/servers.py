@@ -16,7 +16,8 @@ from book.checks.registrations.common import OPTIMISED, long_check
 from book.lab.remedies import flag_values
 
 IN_BROWSERS = (
-    *("glance", "pages", "firefox", "webkit", "chinese", "paper", "reading", "readme"),
+    *("glance", "pages", "firefox", "webkit", "chinese", "paper", "reading", "published"),
+    *("readme-container", "readme-publish"),
     *("compiled", "listings", "player", "verdicts"),
 )
 REMEDIES = TREE + WEAVE + tuple(f"tools/book/lab/{name}" for name in ("api", "cluster", "remedies"))

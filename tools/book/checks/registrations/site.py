@@ -64,6 +64,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             compiler.check,
             TREE + WEAVE + PAGES_COMPILER,
             after=("book",),  # which copies the files that it writes
+            depth=Depth.DEEP,
         ),
         long_check(
             "compiled",
@@ -148,12 +149,20 @@ def of_pages() -> list[Check]:
             live_reading.check,
             BOOK + ("book",),
         ),
-        long_check(
-            "readme",
-            "the README's first commands succeed, in their order, in a new minimal Debian 12",
-            readme.check,
-            (*BOOK, "book", "README.md", "CMakePresets.json", "package.json"),
-            tools="readme",
+        *(
+            long_check(
+                f"readme-{run.__name__}",
+                f"in a new minimal Debian 12, {what}",
+                run,
+                (*BOOK, "book", "locale", "README.md", ".devcontainer", ".github", ".ci"),
+                tools="readme",
+            )
+            for run, what in (
+                (readme.container, "the commands of the dev container and of the README succeed"),
+                (readme.publish, "the steps of the publishing job succeed"),
+                (readme.jobs, "the other jobs install every program that their checks start"),
+                (readme.gradescope, "Gradescope's set-up succeeds, and a right answer passes"),
+            )
         ),
         long_check(
             "catalogues",
@@ -169,6 +178,16 @@ def of_pages() -> list[Check]:
             complete_site.check,
             (*BOOK, "locale", "book"),
             needs=("book", "compiler"),
+            depth=Depth.DEEP,
+        ),
+        long_check(
+            "published",
+            "the links of build/site resolve, and some of its pages work in a browser",
+            complete_site.published,
+            (*BOOK, "locale"),
+            needs=("complete-site",),
+            tools="published",
+            has_tests=True,
         ),
         long_check(
             "webkit",
@@ -185,7 +204,8 @@ def of_pages() -> list[Check]:
             python_tests.commands,
             (*BOOK, "locale", "book"),
             needs=(LAST_BUILD,),
-            after=("complete-site", "webkit", "traces"),  # which use the commands' folders
+            # These checks use the commands' folders.
+            after=("complete-site", "published", "webkit", "traces"),
             tools="commands",
             has_tests=True,
         ),

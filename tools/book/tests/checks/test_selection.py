@@ -70,7 +70,7 @@ def test_what_every_ci_run_proves():
     first, second = set(test.reasons), set(deep.reasons)
     assert {f"stage-{STORY.last}", "scenes", "exercise-edits", "coverage", "glance"} <= first
     assert len(first & named("exercises")) == 2 and "exercises-channels" in first
-    assert {"cluster", "catalogues", *LINTERS} <= second
+    assert {"cluster", "catalogues", "complete-site", *LINTERS} <= second
     assert {"weave-tests", "site-tests", "command-tests", "worksheet"} <= second
     assert {"exploration", "conformance", "failure-page"} <= second
     assert "story-replication" in named("stories") <= second

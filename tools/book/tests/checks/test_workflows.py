@@ -4,7 +4,7 @@ import re
 
 import pytest
 
-from book.checks import display, registry, selection
+from book.checks import display, registry, selection, workflows
 from book.checks.outcome import Depth, Outcome
 from book.common import process
 from book.common.paths import ROOT
@@ -19,13 +19,22 @@ def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
     assert {"exercises-log", "outputs-log", "breaks-log", "grading"} <= names
     assert {"asan", "tsan", "simulation", "power-cuts"} <= names
     assert {"prompt-terminal", "prompt-etcdctl", "etcd-stack", "etcd-recovery"} <= names
-    assert {"compiler", "listings", "complete-site", "webkit", "commands"} <= names
+    assert {"listings", "webkit", "commands"} <= names
     # The job `test` begins with .ci/run, and the checks of a chapter build their stage themselves.
     in_ci = {c.name for c in checks if c.depth != Depth.ALL}
     assert "prompt-sessions" in in_ci
     for job, earlier in zip(workflow.split("\n  long-checks:\n"), (in_ci, set()), strict=True):
         own = set(selection.by_name(checks, re.findall(r"--only (\S+)", job)).reasons)
         assert all(set(c.needs) <= own | earlier for c in checks if c.name in own and not c.chapter)
+
+
+def test_publishing_by_hand_is_one_unprivileged_job_and_a_push_waits_for_the_tests() -> None:
+    [job] = workflows.jobs("publish.yml")
+    text = (workflows.FOLDER / "publish.yml").read_text(encoding="utf-8")
+    assert "workflow_dispatch" in text and not re.search("--privileged|needs:", text)
+    assert job.env["BOOK_ETCD_SOURCE"] == "required" and job.selections == ["--only published"]
+    book = (workflows.FOLDER / "book.yml").read_text(encoding="utf-8")
+    assert re.search(r"needs: \[test, long-checks]\n.*\n +uses: \S+/publish.yml", book)
 
 
 @pytest.mark.parametrize(
