@@ -64,9 +64,7 @@ def measure() -> Result:
                 rounds[title].append(sweep.measure_round(server, programs.load))
         profiles = _profiles(programs)
     disk = f"the disk alone: {1e3 / median(syncs):.2f} ms for a write and its fdatasync"
-    return Result(
-        [*measuring.conditions(with_go=True), disk], rounds, profiles
-    )
+    return Result([*measuring.conditions(with_go=True), disk], rounds, profiles)
 
 
 def waiting_rows(points: sweep.Round) -> list[str]:

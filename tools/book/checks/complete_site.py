@@ -59,7 +59,7 @@ def _links_and_products(folder: str) -> Outcome:
 
 
 def _missing(folder: str) -> list[str]:
-    """Returns the front page if it is missing, and the missing products that this machine can build."""
+    """Returns the missing front page, and the missing products that this machine can build."""
     packs = [products.EXERCISE + each.id for each in model.load_all() if page.packed(each)]
     packs += products.chapters()
     expected = {name for name in (*player.PRODUCTS, *packs) if not products.missing_tools(name)}

@@ -36,8 +36,10 @@ INCOMPLETE = re.compile(
 # The privileges that Docker withholds from a container, as far as the book's commands use them.
 UNPRIVILEGED = ("setpriv", "--bounding-set=-sys_admin,-net_admin,-sys_ptrace")
 EXERCISE = "life-of-a-put/say-why"
-# GCC 12's library has no <format>, and cannot load a program that calls GCC 16's.
-NEW_LIBRARY = '#include <format>\n[[maybe_unused]] static const auto kNew = std::format("{}", 1.5);\n'
+# Debian 12's C++ library lacks this header, and the function that formats the number.
+NEW_LIBRARY = (
+    '#include <format>\n[[maybe_unused]] static const auto kNew = std::format("{}", 1.5);\n'
+)
 
 type Rehearsal = Callable[[IsolatedDebian, Path], Outcome]
 
@@ -124,7 +126,7 @@ def gradescope(machine: IsolatedDebian, logs: Path) -> Outcome:
     workspace.write(machine.local_path(top / "submission" / EXERCISE), answer)
     pin = "Package: clang-19\nPin: release *\nPin-Priority: -1\n"
     machine.local_path(Path("/etc/apt/preferences")).write_text(pin, "utf-8")
-    grade = "rm -rf results && sh source/run_autograder && grep '\"status\": \"passed\"' results/*"
+    grade = 'rm -rf results && sh source/run_autograder && grep \'"status": "passed"\' results/*'
     first = run_in_order(machine, top, ["sh source/setup.sh", grade], logs, UNPRIVILEGED)
     if not first.ok:
         return first

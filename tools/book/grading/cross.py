@@ -7,7 +7,6 @@ of all other libraries are the same on both architectures, and students link wit
 from __future__ import annotations
 
 import platform
-import re
 import shutil
 import tempfile
 from collections.abc import Sequence

@@ -75,7 +75,7 @@ def write(file: Path, archive: Path) -> None:
         terminal.line(grading.release_advice(shown(file)))
     size = archive.stat().st_size / 1_000_000
     terminal.line(f"Wrote the autograder for {shown(file)} to {shown(archive)} ({size:.1f} MB).")
-    terminal.line("Upload it under Configure Autograder, with Ubuntu 22.04 or newer as the base image.")
+    terminal.line("Upload it under Configure Autograder, with the newest Ubuntu as the base image.")
 
 
 def _hidden(course: Course, file: Path) -> list[Path]:

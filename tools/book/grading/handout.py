@@ -22,8 +22,8 @@ from book.common.paths import shown, typed
 from book.common.refusal import Refusal
 from book.exercises import assistants, grades, grading, scripts, solutions, steps, workspace
 from book.exercises.model import Exercise
-from book.grading import course as courses
 from book.grading import batch, kit, lateness, node_toolchains, origin, sandbox, variant, workflow
+from book.grading import course as courses
 from book.grading.course import Course, Item
 from book.setup import install
 

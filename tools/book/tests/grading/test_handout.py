@@ -204,7 +204,9 @@ def test_without_a_cross_compiler_the_container_emulates(
     handout.write(tmp_path / "course.toml", sheet, no_pages)
     output = " ".join("".join(capsys.readouterr()).split())
     assert "must open it in its dev container" in output
-    assert ("toolchain.sh clang cross" if fault == "absent" else "the cross compiler failed") in output
+    assert (
+        "toolchain.sh clang cross" if fault == "absent" else "the cross compiler failed"
+    ) in output
     assert container_of(sheet)["runArgs"][0].startswith("--platform=linux/")
     assert not list(sheet.rglob(other))
     monkeypatch.setattr(at_home.platform, "machine", lambda: other)

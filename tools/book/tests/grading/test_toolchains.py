@@ -1,7 +1,6 @@
 """The grader uses the teacher's toolchains wherever they are installed, and a handout's modules run
 with an older Python."""
 
-import ast
 import os
 import platform
 import shutil
@@ -11,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 
 from book.common.paths import ROOT
-from book.grading import kit, node_build, sandbox
+from book.grading import node_build, sandbox
 
 
 @pytest.fixture

@@ -172,7 +172,9 @@ def test_an_interrupted_installation_is_finished_first(interrupted, capsys):
 
 def test_one_that_can_not_be_finished_is_said_last_and_once(interrupted, capsys):
     (interrupted / "stubborn").touch()
-    with pytest.raises(Refusal, match=r"ninja-build .*: dpkg was interrupted, .*'dpkg --configure -a'"):
+    with pytest.raises(
+        Refusal, match=r"ninja-build .*: dpkg was interrupted, .*'dpkg --configure -a'"
+    ):
         install.ensure("test")
     heard = capsys.readouterr()
     assert len(heard.err.splitlines()) == 1 and "that need them are skipped" in heard.err
@@ -223,7 +225,9 @@ def test_passwordless_sudo_installs_through_the_proxy(cloud_user):
 def test_without_sudo_the_remedy_names_only_packages_that_the_system_has(cloud_user, monkeypatch):
     (cloud_user / "denied").touch()
     (cloud_user / "apt-cache").write_text("#!/bin/sh\nprintf 'chromium:\\n  Candidate: 1\\n'\n")
-    with pytest.raises(Refusal, match=r"sudo was denied — as root: .* ninja-build .* chromium") as error:
+    with pytest.raises(
+        Refusal, match=r"sudo was denied — as root: .* ninja-build .* chromium"
+    ) as error:
         install.ensure("test")
     assert "chromium-headless-shell" not in str(error.value)
     monkeypatch.setattr(apt.shutil, "which", lambda name: name != "sudo")

@@ -48,7 +48,9 @@ def test_old_and_missing_programs_are_named_in_one_line_before_any_installation(
     with pytest.raises(Refusal) as refusal:
         install.ensure("exercise")
     problems = r"GCC 16 is not installed; Node.js 26 is needed, but \S+/node is 18.20.5"
-    assert re.fullmatch(rf"{problems} — run: (sudo )?sh \S*toolchain.sh gcc node", str(refusal.value))
+    assert re.fullmatch(
+        rf"{problems} — run: (sudo )?sh \S*toolchain.sh gcc node", str(refusal.value)
+    )
 
 
 def test_reading_needs_no_cxx_compiler(fake):
