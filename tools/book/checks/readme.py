@@ -35,7 +35,7 @@ INCOMPLETE = re.compile(
 )
 # The privileges that Docker withholds from a container, as far as the book's commands use them.
 UNPRIVILEGED = ("setpriv", "--bounding-set=-sys_admin,-net_admin,-sys_ptrace")
-EXERCISE = "life-of-a-put/say-why"
+EXERCISE = "majorities/the-middle-of-the-row"
 # Debian 12's C++ library lacks this header, and the function that formats the number.
 NEW_LIBRARY = (
     '#include <format>\n[[maybe_unused]] static const auto kNew = std::format("{}", 1.5);\n'

@@ -58,7 +58,7 @@ def read(objects: Iterable[Path]) -> Symbols:
     files = sorted(objects)
     done = process.run(["nm", "--format=posix", *files], timeout=60, errors_too=False)
     if files and not done.ok:
-        raise Refusal(f"nm can't read the compiled code:\n{done.tail(3)}", "apt-get install g++")
+        raise Refusal(f"nm can't read the compiled code:\n{done.tail(3)}", "apt-get install binutils")
     found: dict[str, set[str]] = {}
     for words in (line.split() for line in done.output.splitlines() if files):
         if len(words) > 1:

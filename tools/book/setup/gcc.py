@@ -10,6 +10,9 @@ from book.common import process
 
 HEADERS_FLAG = "--gcc-install-dir="
 RPATH_FLAG = "-Wl,-rpath,"
+# The library turns its assertions on in every unoptimised build, which would make a planted bug end
+# differently than in the page. A build that wants them defines _GLIBCXX_ASSERTIONS.
+NO_ASSERTIONS = "-D_GLIBCXX_NO_ASSERTIONS"
 STATIC = ("-static-libstdc++", "-static-libgcc")  # for programs that run on other machines
 
 
@@ -23,7 +26,7 @@ def folder_of(file: str) -> Path | None:
 
 def compile_flags(compiler: str) -> list[str]:
     folder = "clang" in Path(compiler).name and folder_of("libgcc.a")
-    return [f"{HEADERS_FLAG}{folder}"] if folder else []
+    return [f"{HEADERS_FLAG}{folder}", NO_ASSERTIONS] if folder else []
 
 
 def link_flags(compiler: str) -> list[str]:
@@ -32,5 +35,5 @@ def link_flags(compiler: str) -> list[str]:
 
 
 def without_flags(command: list[str]) -> list[str]:
-    """Removes the flags of this module, whose paths are valid only on this machine."""
+    """Removes those flags of this module whose paths are valid only on this machine."""
     return [word for word in command if not word.startswith((HEADERS_FLAG, RPATH_FLAG))]

@@ -29,7 +29,7 @@ def _preprocess(text: str, prefix: str) -> list[str]:
         )
     except FileNotFoundError:
         raise WeaveError(
-            "g++", None, "the program is not installed", "apt-get install g++"
+            "g++", None, "the program is not installed", "sudo sh tools/toolchain.sh gcc"
         ) from None
     if done.returncode:
         return [f"preprocessor: {done.stderr.strip().splitlines()[0]}"]
