@@ -67,7 +67,8 @@ def _reject_build(name: str) -> Message:
 def require_node() -> None:
     if not shutil.which("node"):
         raise CheckerFailed(
-            "the exercise checker needs Node.js, which is not installed", "apt-get install nodejs"
+            "the exercise checker needs Node.js, which is not installed",
+            "sudo sh tools/toolchain.sh node",
         )
 
 

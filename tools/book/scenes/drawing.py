@@ -90,7 +90,8 @@ def draw(requests: Sequence[Mapping[str, Any]], words: Words = None) -> list[dic
         )
     except FileNotFoundError:
         raise PictureError(
-            "node: the program is not installed, and it draws the pictures — apt-get install nodejs"
+            "node: the program is not installed, and it draws the pictures — "
+            "sudo sh tools/toolchain.sh node"
         ) from None
     if done.returncode:
         details = next(

@@ -232,7 +232,7 @@ def _configure(history: History, tree: Path, stage: Stage) -> WeaveError | None:
         code, out = _call(command, tree, 300)
     except FileNotFoundError:
         return WeaveError(
-            "cmake", None, "the program is not installed", "apt-get install cmake ninja-build"
+            "cmake", None, "the program is not installed", "sudo sh tools/toolchain.sh cmake"
         )
     if code != 0:
         return WeaveError(

@@ -783,7 +783,7 @@ def test_without_node_there_is_one_line(places, monkeypatch):
     e = make(places, toml=COMPOSE, answer_txt="", solution_txt="")
     monkeypatch.setenv("PATH", "/nowhere")
     with pytest.raises(
-        Refusal, match="needs Node.js, which is not installed — apt-get install nodejs"
+        Refusal, match="needs Node.js, which is not installed — sudo sh tools/toolchain.sh node"
     ):
         judge.judge(e, {"answer.txt": "campaign 1\n----\n"})
 

@@ -266,7 +266,8 @@ def test_what_is_no_json_is_one_line():
 def test_without_node_there_is_one_line(monkeypatch):
     monkeypatch.setenv("PATH", "/nowhere")
     with pytest.raises(
-        drawing.PictureError, match="node: the program is not installed.* — apt-get install nodejs"
+        drawing.PictureError,
+        match="node: the program is not installed.* — sudo sh tools/toolchain.sh node",
     ):
         drawing.draw([])
 
