@@ -50,6 +50,13 @@ def total(grades: list[Grade]) -> str:
     return f"{plain(sum(g.score for g in grades))} of {plain(sum(g.max_points for g in grades))}"
 
 
+def headline(grades: list[Grade]) -> str:
+    """The total for a student, which is only provisional if a grade is withheld."""
+    text = f"{total(grades)} points"
+    is_withheld = any(grade.is_withheld for grade in grades)
+    return f"Withheld for review (provisionally {text})" if is_withheld else text
+
+
 def plain(points: float) -> float:
     """Rounds points for display: 10 instead of 10.0, and at most two decimals."""
     rounded = round(points, 2)

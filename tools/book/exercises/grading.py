@@ -33,7 +33,7 @@ from book.exercises import (
     workspace,
 )
 from book.exercises.checker import CheckerFailed
-from book.exercises.grades import Grade, plain, total
+from book.exercises.grades import Grade, headline, plain, total
 from book.exercises.model import Edit, Exercise
 from book.setup import install
 
@@ -188,7 +188,7 @@ def show(grades: list[Grade]) -> None:
     ]
     for g, text in zip(grades, aligned(rows, left=(0, 2, 3)), strict=True):
         terminal.line(text, "green" if g.passed else None)
-    terminal.line(f"{total(grades)} points")
+    terminal.line(headline(grades))
 
 
 def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> None:

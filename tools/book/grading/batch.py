@@ -351,6 +351,7 @@ def _grade_submission(
     file, other = released, withheld
     if batch.review.withholding(submission.name):
         file, other = withheld, released
+        grades = [doubts.with_request(grade) for grade in grades]
     for upload in submission.more:  # an earlier run may have graded each upload separately
         with suppress(OSError):  # there is no such file, or the name is too long for a file
             (batch.out / f"{upload.name}.json").unlink()

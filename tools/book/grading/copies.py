@@ -14,7 +14,8 @@ from book.common import saved
 from book.common.refusal import Refusal
 from book.exercises import migration, model, workspace
 from book.exercises.model import Exercise
-from book.grading import archives, downloads, submissions
+from book.exercises.progress import PROGRESS
+from book.grading import archives, downloads, submissions, variant
 from book.grading.handed_in import GIVEN, MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
@@ -113,9 +114,10 @@ class Work:
         ]
 
     def ids(self, exercises: list[Exercise]) -> set[str]:
-        return {exercise.id for exercise in exercises if self._locations(exercise)}
+        return {exercise.id for exercise in exercises if self.locations(exercise)}
 
-    def _locations(self, exercise: Exercise) -> list[Copy]:
+    def locations(self, exercise: Exercise) -> list[Copy]:
+        """All copies of an answer, including the starters and the answers to other variants."""
         folders = [
             Copy(f"{label}/{exercise.id}".lstrip("/"), folder)
             for label, folder in self.folders
@@ -128,22 +130,23 @@ class Work:
 
     def copies(self, exercise: Exercise) -> list[Copy]:
         """The different versions of an answer. The starter counts only if no copy is edited."""
-        found = _of_seed(exercise, self._locations(exercise))
+        found = _of_seed(exercise, self.locations(exercise))
         if len(found) < 2:
             return found
         versions: dict[tuple[str | None, ...], Copy] = {}
         for copy in found:
             if is_edited(exercise, texts := _answers(exercise, copy)):
                 versions.setdefault(tuple(texts.values()), copy)
-        return list(versions.values()) or found[:1]
+        edited = list(versions.values())
+        return [copy for copy in edited if not _is_practice(exercise, copy)] or edited or found[:1]
 
     def answer_files(self, exercise: Exercise) -> list[Path]:
         """The files of all copies of an answer."""
-        return [file for it in self._locations(exercise) for file in _answer_files(exercise, it)]
+        return [file for it in self.locations(exercise) for file in _answer_files(exercise, it)]
 
     def untouched(self, exercise: Exercise) -> list[str]:
         """The paths of the starter's files that are missing, empty or unchanged in all copies."""
-        answers = [_answers(exercise, copy) for copy in self._locations(exercise)]
+        answers = [_answers(exercise, copy) for copy in self.locations(exercise)]
         return [
             path
             for path, starter in workspace.starter(exercise).items()
@@ -197,6 +200,14 @@ def _of_seed(exercise: Exercise, found: list[Copy]) -> list[Copy]:
         return bool(exercise.seed) and (copy.practice / exercise.saved_id).is_dir()
 
     return [copy for copy in found if not (exercise.task and is_for_another_seed(copy))] or found
+
+
+def _is_practice(exercise: Exercise, copy: Copy) -> bool:
+    """Whether the copy is for the public version of an exercise that the course varies. A page and
+    ./book start save a progress file beside their answers, whereas a handout does not."""
+    if not variant.is_variant(exercise) or not (copy.practice / PROGRESS.name).is_file():
+        return False
+    return not variant.SEED_LINE.search(_answers(exercise, copy)[variant.ANSWER] or "")
 
 
 def _has_only_brief(folder: Path) -> bool:

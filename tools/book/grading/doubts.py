@@ -1,21 +1,25 @@
 """Flags the marks that may be too low, because the grader has not read the right files, has refused
-an answer, or disagrees with the student's progress file. A student controls that file, so it never
-changes the points.
+an answer, or fails an exercise that the upload shows as solved. A student controls the upload, so
+its claims never change the points.
 """
 
 from __future__ import annotations
 
 import json
+import re
 import zlib
+from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
 
+from book.common.saved import printable
+from book.exercises import former_ids
 from book.exercises.checker import Verdict
 from book.exercises.grades import Doubt, Grade
 from book.exercises.model import Exercise
 from book.exercises.progress import PROGRESS
-from book.grading import copies, unread, variant
-from book.grading.invalid_submission import REFUSED
+from book.grading import copies, submissions, unread, variant
+from book.grading.invalid_submission import REFUSED, InvalidSubmission
 from book.grading.review import Concern
 from book.grading.submissions import Submission
 from book.teaching import milestones
@@ -26,34 +30,37 @@ COMPARE = "try the answer in the exercise's page; if it passes there, grade it b
 COMPARE_TESTS = "try the answer in the exercise's page, and give the credit that it earns there"
 READ_ERROR = "read the error in the feedback; if the answer deserves credit, set it with --mark"
 ASK = "ask the student for the answer, or confirm the points"
-DIFFERS = (
-    "Your progress file calls this exercise solved, but the answer does not pass in the grader. "
-    "Unless you changed the answer after it passed, your check and the grader differ: for example, "
-    "the page has another compiler and standard library."
-)
-ABSENT = "Your progress file calls this exercise solved, but the submission has no answer to it."
+DECIDE = "decide whether that answer earns the points, or ask the student to submit it again"
+PROGRESS_FILE = re.compile(r"(?i)progress.*\.json")  # also after a browser has renamed the file
+SAVED_ID = re.compile(r"(?s)(?:seed-(\d{1,15})/)?(.*)")  # see Exercise.saved_id
+MAX_COPIES = 10  # of one answer, that are checked against other variants
+# Checks an answer against the visible tests of a variant.
+Passes = Callable[[Exercise, dict[str, str]], bool]
 
 
 @dataclass
 class Progress:
-    """The claims of a student's progress files. `solved` has IDs, and `compiled` has an ID and a
-    `checksum` for each text that the page has compiled."""
+    """The claims of a student's progress files. `solved` has pairs of an ID and a seed, which is 0
+    for the public version. `compiled` has an ID and a `checksum` for each text that the page has
+    compiled."""
 
-    solved: set[str] = field(default_factory=set)
+    solved: set[tuple[str, int]] = field(default_factory=set)
     compiled: set[tuple[str, str]] = field(default_factory=set)
 
 
 def read_progress(work: copies.Work) -> Progress:
     """Combines all progress files in the uploads. Invalid files and entries are ignored."""
     found = Progress()
-    for _, file in work.files:
-        if file.name.lower() != PROGRESS.name:
-            continue
+    for file in (file for _, file in work.files if PROGRESS_FILE.search(file.name)):
         with suppress(ValueError, KeyError, TypeError, AttributeError, RecursionError):
-            for name, entry in json.loads(copies.text_of(file) or "")["exercises"].items():
-                if isinstance(entry, dict) and entry.get("state") == "passed":
-                    found.solved.add(name)
-                if isinstance(entry, dict) and isinstance(entry.get("compiled"), list):
+            for key, entry in json.loads(copies.text_of(file) or "")["exercises"].items():
+                if not isinstance(entry, dict) or not (parts := SAVED_ID.fullmatch(key)):
+                    continue
+                name = former_ids.renamed(parts[2])
+                # After "Start again", or a look at the solution, only the list records a success.
+                if entry.get("state") == "passed" or entry.get("passed"):
+                    found.solved.add((name, int(parts[1] or 0)))
+                if isinstance(entry.get("compiled"), list):
                     found.compiled |= {(name, str(each)) for each in entry["compiled"]}
     return found
 
@@ -84,20 +91,67 @@ def about_result(
     return Doubt(f"{answer} does not compile{tests}", READ_ERROR, withholds=False)
 
 
-def flagged(grade: Grade, solved: set[str]) -> Grade:
-    """Adds a doubt if the exercise is among the `solved`, but does not pass."""
-    # A page has no hidden tests, and has variants only of the exercises at the prompt.
-    is_in_page = grade.exercise.task or not variant.is_variant(grade.exercise)
-    if grade.passed or grade.exercise.saved_id not in solved or grade.hidden or not is_in_page:
+def flagged(grade: Grade, work: copies.Work, progress: Progress, passes: Passes) -> Grade:
+    """Withholds a failing grade of the visible tests if the upload shows the exercise as solved."""
+    if grade.passed or grade.hidden or grade.is_withheld:
         return grade
-    note, result, remedy = (
-        (DIFFERS, "does not pass in the grader", COMPARE)
-        if grade.started
-        else (ABSENT, "is not in the submission", ASK)
-    )
-    problem = f"{grade.exercise.id} is solved according to {PROGRESS.name}, but {result}"
-    doubt = grade.concern if grade.is_withheld else Doubt(problem, remedy)
-    return replace(grade, output=f"{grade.output}\n{note}", concern=doubt)
+    doubt = _right_answer(grade.exercise, work, passes) or _claim(grade, progress)
+    if not doubt:
+        return grade
+    return replace(grade, concern=doubt._replace(problem=printable(doubt.problem)))
+
+
+def _right_answer(exercise: Exercise, work: copies.Work, passes: Passes) -> Doubt | None:
+    """Looks for an answer that is right for another variant, or is right but was not graded."""
+    if exercise.kind not in ("predict", "compose"):
+        return None
+    graded = work.copies(exercise)[:1]
+    for copy in list(dict.fromkeys(graded + work.locations(exercise)))[:MAX_COPIES]:
+        try:
+            files = submissions.files(exercise, copy.practice)
+        except InvalidSubmission:
+            continue
+        if not copies.is_edited(exercise, files):
+            continue
+        if copy not in graded and passes(exercise, files):
+            return Doubt(f"{copy.label} is right, but {graded[0].label} was graded", DECIDE)
+        for seed, other in variant.named_in(exercise, files[variant.ANSWER]):
+            if passes(other, files):
+                return Doubt(f"{copy.label} is right {_for_another(exercise, seed)}", DECIDE)
+    return None
+
+
+def _claim(grade: Grade, progress: Progress) -> Doubt | None:
+    """Returns a doubt if a progress file calls the exercise solved, for any seed that counts."""
+    exercise = grade.exercise
+    seeds = {seed for name, seed in progress.solved if name == exercise.id}
+    if variant.is_variant(exercise) and not exercise.task:
+        seeds.discard(0)  # a page cannot seed this exercise, so the student has only practised
+    if not seeds:
+        return None
+    result = "does not pass in the grader" if grade.started else "is not in the submission"
+    problem = f"{exercise.id} is solved according to {PROGRESS.name}, but {result}"
+    if variant.seed_of(exercise) not in seeds:
+        problem += f": it was solved {_for_another(exercise, max(seeds))}"
+    return Doubt(problem, COMPARE if grade.started else ASK)
+
+
+def _for_another(exercise: Exercise, seed: int) -> str:
+    """Says how the variant of `seed` differs from the course's `exercise`."""
+    own = variant.seed_of(exercise)
+    theirs, ours = (f"seed {each}" if each else "the public version" for each in (seed, own))
+    if not own and variant.is_variant(exercise):
+        ours = "a variant with `variants = 1`"  # its starter names no seed
+    return f"for {theirs}, whereas the course has {ours}"
+
+
+def with_request(grade: Grade) -> Grade:
+    """Tells the student why a grade is withheld, because Gradescope and GitHub show the feedback
+    before any review."""
+    if not grade.concern or not grade.concern.withholds:
+        return grade
+    request = f"Ask your teacher to review this mark: {grade.concern.problem}."
+    return replace(grade, output=f"{grade.output}\n{request}")
 
 
 def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:

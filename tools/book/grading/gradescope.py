@@ -23,7 +23,7 @@ from book.cpp import headers
 from book.exercises import build_tree, grading
 from book.exercises.checker import CheckerFailed
 from book.exercises.grades import Grade
-from book.grading import batch, copies, lateness, marks, prepared, sandbox
+from book.grading import batch, copies, doubts, lateness, marks, prepared, sandbox
 from book.grading import course as courses
 from book.grading.course import Course, Item
 from book.grading.submissions import Submission
@@ -36,6 +36,7 @@ SCRIPTS = Path(__file__).with_name("for_gradescope")
 COURSE = Path("source/course/course.toml")
 SUBMISSION = "submission"
 STOPPED = "not judged: the autograder ran out of time before this exercise"
+WITHHELD = "Withheld for review: this score is provisional until your teacher has reviewed it."
 MARGIN_SECONDS = 60  # grading stops this early; Gradescope gives no points after its timeout
 
 
@@ -118,19 +119,16 @@ def grade_submission(root: Path = AUTOGRADER_DIR) -> None:
     course = courses.load(root / COURSE, times, due, extended_to=extended_to)
     submission = Submission(SUBMISSION, root / SUBMISSION)
     results = root / "results" / "results.json"
-    if problem := _unknown(submission, course):
-        zeros = [g for i in course.items for g in marks.zero_grades(i, marks.NOT_STARTED, False)]
-        write_if_changed(results, _results_json(course, zeros, problem))
-        return
+    problem = _unknown(submission, course)
     grades: list[Grade] = []
     with _time_limit(60 * course.minutes - MARGIN_SECONDS), _withholding(results):
         box = sandbox.find()
         programs = batch.prepare(course, box)
         for item in course.items:
-            _save_results(results, course, grades)
+            _save_results(results, course, grades, problem)
             new = marks.grade(submission, course, programs, box, only=item)
             grades += [_for_student(grade, item) for grade in new]
-    _save_results(results, course, grades)
+    _save_results(results, course, grades, problem)
     grading.show(grades)
 
 
@@ -146,17 +144,21 @@ def _withholding(results: Path) -> Iterator[None]:
 
 
 def _for_student(grade: Grade, item: Item) -> Grade:
-    """Appends any concern to the feedback, because Gradescope has no review list. Hides the result
-    if the teacher chose the seeds, because a failure would reveal them."""
-    output = grade.output
-    if grade.concern and grade.concern.withholds:
-        output += f"\nAsk your teacher to review this mark: {grade.concern.problem}."
-    return replace(grade, output=output, hidden=grade.hidden or item.seeds != milestones.SEEDS)
+    """Hides the result if the teacher chose the seeds, because a failure would reveal them."""
+    hidden = grade.hidden or item.seeds != milestones.SEEDS
+    return replace(doubts.with_request(grade), hidden=hidden)
 
 
-def _save_results(results: Path, course: Course, grades: list[Grade]) -> None:
+def _save_results(results: Path, course: Course, grades: list[Grade], problem: str) -> None:
+    """Gradescope requires a score, so the text above the results says that a mark is withheld."""
     later = [g for i in course.items for g in marks.zero_grades(i, STOPPED)][len(grades) :]
-    write_if_changed(results, _results_json(course, grades + later))
+    reasons = [g.concern.problem for g in grades if g.concern and g.is_withheld and not g.hidden]
+    reasons += [f"{g.exercise.id} was {STOPPED}" for g in later if not g.hidden]
+    lines = [WITHHELD, *reasons] if reasons else []
+    text = "\n".join(filter(None, (*lines, problem)))
+    more = {"output": text, "output_format": "text"} if text else {}
+    grades = grades + later
+    write_if_changed(results, grading.gradescope(grades, score=course.total(grades)[0], **more))
 
 
 class _TimeLimit(BaseException):
@@ -178,11 +180,6 @@ def _time_limit(seconds: int) -> Iterator[None]:
         pass
     finally:
         signal.alarm(0)
-
-
-def _results_json(course: Course, grades: list[Grade], problem: str = "") -> str:
-    more = {"output": problem, "output_format": "text"} if problem else {}
-    return grading.gradescope(grades, score=course.total(grades)[0], **more)
 
 
 def _unknown(submission: Submission, course: Course) -> str:

@@ -7,6 +7,7 @@ import tempfile
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, replace
+from functools import partial
 from pathlib import Path
 
 from book.common.saved import printable
@@ -62,6 +63,13 @@ def check_answer(
         return judge.judge(paper.exercise, files, test=paper.test, mutants=mutants, build=build)
 
 
+def _passes(
+    setup: GradingSetup, sandbox: Sandbox, exercise: Exercise, files: dict[str, str]
+) -> bool:
+    """Checks an answer against any variant of the exercise for which `setup` was made."""
+    return check_answer(Paper(exercise), setup.prepared, files, sandbox).passed
+
+
 def share(setup: GradingSetup, result: judge.Verdict, item: Item) -> float:
     if result.passed or not item.partial or not setup.scored_parts:
         return float(result.passed)
@@ -101,9 +109,7 @@ def _credit(
         return fraction, ""
 
     def passes(other: Exercise) -> bool:
-        return (
-            not paper.hidden and check_answer(Paper(other), setup.prepared, files, sandbox).passed
-        )
+        return not paper.hidden and _passes(setup, sandbox, other, files)
 
     if credit.is_for_another_variant(exercise, files, passes):
         return 0.0, f"\n{credit.OTHER_VARIANT}"
@@ -137,11 +143,10 @@ def grade(
             if item.milestone:
                 grades.append(_milestone(item, work, exercises, sandbox, days, late_factor))
                 continue
-            if work.broken and not work.ids(exercises):
-                grades += zero_grades(item, REFUSED + work.broken[0])
-                continue
             if found := work.copies(item.exercise):
                 graded = _item(item, found[0].practice, setup, sandbox, days, late_factor, claims)
+            elif work.broken and not work.ids(exercises):
+                graded = zero_grades(item, REFUSED + work.broken[0])
             else:
                 instead = unread.describe_missing(work, item.exercise, sheet)
                 feedback = f"{NOT_STARTED}: {instead}" if instead else NOT_STARTED
@@ -149,7 +154,8 @@ def grade(
             if len(found) > 1:
                 note = f"\n{copies.conflict(item.exercise, found)}; only the first was graded"
                 graded[0] = replace(graded[0], output=graded[0].output + note)
-            grades += [doubts.flagged(each, claims.solved) for each in graded]
+            passes = partial(_passes, setup[item.papers[0]], sandbox)
+            grades += [doubts.flagged(each, work, claims, passes) for each in graded]
     grades[0] = replace(grades[0], output="\n".join([grades[0].output, *work.repeated]))
     return grades
 

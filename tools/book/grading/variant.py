@@ -11,6 +11,7 @@ from __future__ import annotations
 
 import re
 from collections import defaultdict
+from collections.abc import Iterator
 from dataclasses import replace
 from difflib import SequenceMatcher
 from functools import cache
@@ -19,10 +20,13 @@ from pathlib import Path
 from book.common.paths import BUILD, EXERCISES
 from book.common.refusal import Refusal
 from book.exercises import judge, model, scripts, workspace
+from book.exercises.checker import CheckerFailed
 from book.exercises.model import SCENARIO, Exercise, Expect
 from book.grading import program_variant
 from book.scenes import scenario_files
 from book.teaching import variants
+from weave.files import write_if_changed
+from weave.locks import exclusive
 
 VARIANTS_DIR = BUILD / "variants"
 ANSWER, BRIEF, SOLUTION = "answer.txt", "brief.rst", "solution.txt"
@@ -33,6 +37,7 @@ OUTPUT_SEPARATOR = "\n----\n"
 TOKEN = re.compile(r"\w+|\W")
 VERSIONS = (1, 2)  # the values of `variants`
 SEED_LINE = re.compile(r"^# Variant (\d+)\b", re.MULTILINE)  # marks a file of version 2
+MAX_NAMED_SEEDS = 3  # that are tried for one answer
 # Each log index in a Compose exercise gets one of this many prefixes: 12 becomes 112 to 9712.
 PREFIXES = 97
 # Where a two-digit log index starts in the regular expression of an [[expect]].
@@ -74,6 +79,42 @@ def siblings(exercise: Exercise) -> list[Exercise]:
     ]
 
 
+def seed_of(exercise: Exercise) -> int:
+    """The seed that the exercise's starter names, or 0."""
+    found = is_variant(exercise) and SEED_LINE.search(exercise.text(ANSWER))
+    return int(found[1]) if found else exercise.seed
+
+
+def named_in(exercise: Exercise, answer: str) -> Iterator[tuple[int, Exercise]]:
+    """Yields the other variants that an answer names, each with its seed. A script for the prompt
+    also names a seed in its keys, and may be for the public version, whose seed is 0."""
+    named = SEED_LINE.findall(answer)
+    if exercise.task:
+        named = re.findall(rf"\b(?:{'|'.join(exercise.varies)})_(\d+)\b", answer) + named
+    own = seed_of(exercise)
+    numbers = dict.fromkeys(int(digits) for digits in named if len(digits) <= 15)
+    seeds = [seed for seed in numbers if seed not in (0, own)][:MAX_NAMED_SEEDS]
+    if exercise.task:
+        yield from ((seed, replace(exercise, seed=seed)) for seed in [*seeds, 0] if seed != own)
+        return
+    for seed in seeds:
+        try:
+            with exclusive(VARIANTS_DIR / "named.lock"):
+                other = for_seed(original(exercise), seed, version=2)
+        except CheckerFailed:
+            raise
+        except Refusal:  # no course can have handed out this variant
+            continue
+        if is_variant(other):
+            yield seed, other
+
+
+def _write(folder: Path, texts: dict[str, str]) -> None:
+    """Leaves unchanged files alone, because the grader's other threads may be reading them."""
+    for name, text in texts.items():
+        write_if_changed(folder / name, text)
+
+
 def _script(exercise: Exercise) -> Exercise:
     """Returns an exercise at the prompt with the keys and values of its seed."""
     answers = [exercise.text(name) for name in (ANSWER, SOLUTION)]
@@ -81,7 +122,7 @@ def _script(exercise: Exercise) -> Exercise:
         exercise, [*exercise.hints, exercise.text(BRIEF)], answers
     )
     folder = VARIANTS_DIR / exercise.saved_id
-    workspace.write(folder, {BRIEF: brief, ANSWER: starter, SOLUTION: solution})
+    _write(folder, {BRIEF: brief, ANSWER: starter, SOLUTION: solution})
     return replace(exercise, path=folder, hints=tuple(hints))
 
 
@@ -98,7 +139,7 @@ def _second_version(exercise: Exercise, seed: int) -> Exercise:
     for name in texts.keys() & {ANSWER, SOLUTION, SCENARIO}:
         texts[name] = f"# Variant {seed}\n{texts[name]}"
     folder = VARIANTS_DIR / f"{seed}-v2" / exercise.id
-    workspace.write(folder, texts)
+    _write(folder, texts)
     return replace(other, path=folder)
 
 
@@ -112,7 +153,7 @@ def _with_other_indexes(exercise: Exercise, seed: int) -> Exercise:
     folder = VARIANTS_DIR / f"{seed}-indexes" / exercise.id
     other = _renamed(exercise, new, folder)
     required = f"\nKeep ``index={first}`` in the starter's ``add-nodes`` command.\n"
-    workspace.write(folder, {BRIEF: variants.words(exercise.text(BRIEF), new) + required})
+    _write(folder, {BRIEF: variants.words(exercise.text(BRIEF), new) + required})
     expects = [
         replace(
             expect,
@@ -159,7 +200,7 @@ def _solves(one: Exercise, other: Exercise) -> bool:
 
 def _renamed(exercise: Exercise, new: variants.Names, path: Path) -> Exercise:
     texts = {name: variants.scenario(exercise.text(name), new) for name in (SOLUTION, ANSWER)}
-    workspace.write(path, texts | {BRIEF: variants.prose(exercise.text(BRIEF), new)})
+    _write(path, texts | {BRIEF: variants.prose(exercise.text(BRIEF), new)})
     expects = (
         Expect(
             name=variants.words(expect.name, new),
@@ -190,7 +231,7 @@ def _predicted(exercise: Exercise, seed: int) -> Exercise:
     if texts[ANSWER].count(BLANK) != exercise.text(ANSWER).count(BLANK):
         raise Refusal(f"the numbers in {exercise.id} cannot be varied", "leave `seed` out")
     folder = VARIANTS_DIR / str(seed) / exercise.id
-    workspace.write(folder, texts)
+    _write(folder, texts)
     return _moved(exercise, new, folder)
 
 

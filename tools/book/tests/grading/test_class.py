@@ -1,12 +1,16 @@
-"""Grades a class's uploads from Moodle and macOS, including some with packaging mistakes."""
+"""Grades whole classes: one with packaging mistakes, and one with only ordinary submissions."""
 
 import csv
+import itertools
+import json
 import zipfile
+from pathlib import Path
 
 import pytest
 
 from book.exercises import model, solutions, workspace
-from book.grading import batch
+from book.grading import batch, variant
+from book.tests.grading.test_review import RULES, graded, put, table
 
 EASY, OTHER = "majorities/bars-and-blanks", "majorities/the-middle-of-the-row"
 WITHHELD = "withheld for review: "
@@ -53,3 +57,66 @@ def test_answers_are_exported_for_similarity_checks(class_dir):
         "base/answer.txt",
         *(f"answers/{name}/answer.txt" for name in (MIA, "mac", "solution-of-the-book")),
     }
+
+
+COMPOSE = "one-thread-owns-everything/both-hands-full"  # no seed changes it
+# The book's solution passes these hidden tests, but a student's copy with this comment fails.
+OWN = "# my own answer\n"
+HIDDEN_JUDGE = """#include <fstream>
+#include <string>
+int main(int, char** arguments) {
+  std::ifstream answer(arguments[1]);
+  for (std::string line; std::getline(answer, line);)
+    if (line == "# my own answer") return 1;
+}
+"""
+ORDINARY = f"""seed = 2026
+variants = 2
+hidden = "hidden"
+times = "times.csv"
+{RULES}
+[[exercise]]
+id = "{EASY}"
+points = 10
+[[exercise]]
+id = "{COMPOSE}"
+points = 20
+hidden_points = 40
+"""
+
+
+@pytest.mark.usefixtures("box")
+def test_no_mark_is_withheld_in_an_ordinary_class_of_30(tmp_path: Path) -> None:
+    public, compose = model.find(EASY), model.find(COMPOSE)
+    seeded = variant.for_seed(public, 2026, 2)
+    right, practised, composed = (
+        solutions.solution(each)["answer.txt"] for each in (seeded, public, compose)
+    )
+    wrong = right.replace("committed ", "committed 9", 1)
+    # The answer in the handout, the answer in the public page, and the points.
+    predictions = [
+        (right, "", 10),
+        (wrong, "", 0),
+        (right, practised, 10),
+        (wrong, practised, 0),
+        (seeded.text("answer.txt"), practised, 0),
+    ]
+    compositions = [(composed, 60), (OWN + composed, 20), (OWN, 0)]
+    students = itertools.product(predictions, compositions, (0, 1))
+    expected, times = {}, "submission,time\n"
+    for number, ((answer, practice, points), (script, more), days_late) in enumerate(students):
+        states = {COMPOSE: {"state": "passed" if more else "started"}}
+        files = {f"sheet/{EASY}/answer.txt": answer, f"practice/{COMPOSE}/answer.txt": script}
+        if practice:
+            states[EASY] = {"state": "passed"}
+            files[f"practice/{EASY}/answer.txt"] = practice
+        files["practice/progress.json"] = json.dumps({"exercises": states})
+        name = f"student{number:02}"
+        workspace.write(tmp_path / "in" / name, files)
+        times += f"{name},2026-11-0{2 + days_late} 12:00\n"
+        expected[name] = f"{(points + more) * (1 - 0.2 * days_late):g}"
+    put(tmp_path / "course.toml", ORDINARY)
+    put(tmp_path / "times.csv", times)
+    put(tmp_path / "hidden" / COMPOSE / "judge.cpp", HIDDEN_JUDGE)
+    assert len(expected) == 30 and graded(tmp_path) == expected
+    assert table(tmp_path, "review.csv") == []

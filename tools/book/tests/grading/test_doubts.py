@@ -1,25 +1,28 @@
 """A failing answer that may be right is withheld, and an ordinary wrong answer is not."""
 
 import json
+import re
 import zipfile
 from collections.abc import Sequence
 from contextlib import suppress
 from pathlib import Path
+from typing import Any
 
 import pytest
 
-from book.exercises import model
-from book.exercises.grades import Grade
-from book.grading import batch, doubts, gradescope, submissions
+from book.exercises import model, solutions
+from book.grading import batch, gradescope, submissions, variant
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Review
 from book.project import batch as project_batch
 from book.project import milestone
+from book.tests import formats
 from book.tests.grading.test_review import ANSWER, EASY, ITEM, RIGHT, STARTER, graded, put, table
 
 pytestmark = pytest.mark.filterwarnings("ignore:Duplicate name")
 Members = Sequence[tuple[str, str | bytes]]
 WRONG = RIGHT.replace("committed 10", "committed 12")
+REQUEST = "Ask your teacher to review this mark"
 OTHER = model.find("majorities/the-middle-of-the-row").id
 
 
@@ -50,6 +53,16 @@ DOUBTFUL = {
     "solved in a terminal": ([(ANSWER, WRONG), progress(touched=1.5)], "but does not pass"),
     "solved and reset": ([(ANSWER, STARTER), progress()], "but does not pass"),
     "solved and left out": ([(f"{OTHER}/a", ""), progress()], "but is not in the submission"),
+    "solved with a seed": (
+        [(ANSWER, WRONG), progress(name=f"seed-7/{EASY.id}")],
+        "it was solved for seed 7, whereas the course has the public version",
+    ),
+    "solved and started again": ([(f"{OTHER}/a", ""), progress("started", passed=["1"])], "solved"),
+    "solved after a look": ([(ANSWER, WRONG), progress("shown", passed=["1"])], "solved"),
+    "solved under a former ID": ([(ANSWER, WRONG), progress(name=f"03-{EASY.id}")], "solved"),
+    "only the progress file": ([progress()], "but is not in the submission"),
+    "beside a damaged zip": ([("a.zip", "?"), progress()], "is solved according to"),
+    "renamed progress file": ([(ANSWER, WRONG), ("progress (1).json", progress()[1])], "solved"),
     "byte order mark": ([(ANSWER, WRONG), ("Progress.json", f"\ufeff{progress()[1]}")], "solved"),
     "rich text": ([(ANSWER, "{\\rtf1 " + RIGHT)], "was refused: " + ANSWER + " is rich text"),
     "UTF-16 without a mark": ([(ANSWER, "\0".join(RIGHT))], "is not UTF-8 text"),
@@ -65,6 +78,8 @@ DOUBTFUL = {
 MALFORMED = ("", "{", "[]", "null", '{"exercises": 1}', "[" * 100_000, "\0", "9" * 5000, "%PDF-")
 CERTAIN = {
     "wrong": ([(ANSWER, WRONG), progress("started")], "0"),
+    "never passed": ([(ANSWER, WRONG), progress("started", passed=[])], "0"),
+    "wrong for another seed too": ([(ANSWER, f"# Variant 2026\n{WRONG}")], "0"),
     "solution shown": ([(ANSWER, WRONG), progress("shown")], "0"),
     "another is solved": ([(ANSWER, WRONG), progress(name=OTHER)], "0"),
     "state is a list": ([(ANSWER, WRONG), progress(["passed"])], "0"),
@@ -93,7 +108,7 @@ def test_a_certain_answer_gets_its_points_and_no_row(tmp_path: Path, case: str) 
 
 def test_a_progress_file_earns_nothing_and_its_doubt_outlasts_a_second_run(tmp_path: Path) -> None:
     for _ in range(2):
-        assert doubts.DIFFERS in result(tmp_path, [(ANSWER, WRONG), progress()])[2]
+        assert REQUEST in result(tmp_path, [(ANSWER, WRONG), progress()])[2]
         assert [row["provisional points"] for row in table(tmp_path, "review.csv")] == ["0"]
     rules, out = tmp_path / "course.toml", tmp_path / "out"
     assert batch.run(tmp_path / "in", [], rules, out, 1, by_hand=["mia=7"])
@@ -105,11 +120,23 @@ def test_progress_says_nothing_about_a_seeded_variant(tmp_path: Path) -> None:
     assert result(tmp_path, [(ANSWER, RIGHT), progress()], rules)[:2] == ("0", "")
 
 
-def test_progress_says_nothing_about_hidden_tests() -> None:
-    visible = Grade(EASY, "", False, True, "", 0.0)
-    hidden = Grade(EASY, "", False, True, "", 0.0, hidden=True)
-    assert doubts.flagged(visible, {EASY.id}).concern
-    assert doubts.flagged(hidden, {EASY.id}) == hidden
+@pytest.mark.parametrize(
+    "rules, course",
+    [("seed = 2027\nvariants = 2\n", "seed 2027"), ("", "the public version")],
+)
+def test_a_prediction_that_is_right_for_the_seed_that_it_names_is_withheld(
+    tmp_path: Path, rules: str, course: str
+) -> None:
+    answer = solutions.solution(variant.for_seed(EASY, 2026, 2))["answer.txt"]
+    points, problems, _ = result(tmp_path, [(ANSWER, answer)], rules + ITEM)
+    assert points == "" and f"is right for seed 2026, whereas the course has {course}" in problems
+
+
+def test_a_right_answer_that_looks_like_public_practice_is_withheld(tmp_path: Path) -> None:
+    line, right = solutions.solution(variant.for_seed(EASY, 2026, 2))["answer.txt"].split("\n", 1)
+    members = [(ANSWER, right), progress("started"), (f"sheet/{ANSWER}", f"{line}\nno idea\n")]
+    points, problems, _ = result(tmp_path, members, f"seed = 2026\nvariants = 2\n{ITEM}")
+    assert points == "" and f"is right, but practice/sheet/{EASY.id} was graded" in problems
 
 
 def test_a_path_twice_in_a_nested_zip_is_withheld_and_in_the_feedback(tmp_path: Path) -> None:
@@ -120,13 +147,38 @@ def test_a_path_twice_in_a_nested_zip_is_withheld_and_in_the_feedback(tmp_path: 
     assert points == "" and problems.startswith("practice/a.zip has") and problems in feedback
 
 
-@pytest.mark.parametrize("case", ["solved in the page", "rich text"])
-def test_gradescope_tells_the_student_to_ask_for_a_review(tmp_path: Path, case: str) -> None:
-    zipped(tmp_path / "submission/work.zip", DOUBTFUL[case][0])
-    put(tmp_path / gradescope.COURSE, ITEM)
-    gradescope.grade_submission(tmp_path)
-    (test,) = json.loads((tmp_path / "results/results.json").read_text("utf-8"))["tests"]
-    assert test["score"] == 0 and "Ask your teacher to review this mark" in test["output"]
+def on_gradescope(folder: Path, members: Members) -> dict[str, Any]:
+    zipped(folder / "submission/work.zip", members)
+    put(folder / gradescope.COURSE, ITEM)
+    gradescope.grade_submission(folder)
+    return formats.gradescope((folder / "results/results.json").read_text("utf-8"))
+
+
+SHOWN_AT_ONCE = ["solved in the page", "solved with a seed", "only the progress file", "rich text"]
+
+
+@pytest.mark.parametrize("case", [*SHOWN_AT_ONCE, "beside a damaged zip"])
+def test_gradescope_calls_the_score_provisional(tmp_path: Path, case: str) -> None:
+    members, problem = DOUBTFUL[case]
+    data = on_gradescope(tmp_path, members)
+    assert data["output"].startswith(gradescope.WITHHELD) and problem in data["output"]
+    assert data["score"] == 0 and REQUEST in data["tests"][0]["output"]
+
+
+def test_gradescope_has_no_notice_for_an_ordinary_wrong_answer(tmp_path: Path) -> None:
+    assert "output" not in on_gradescope(tmp_path, CERTAIN["wrong"][0])
+
+
+@pytest.mark.parametrize("case", SHOWN_AT_ONCE)
+def test_github_shows_no_points_for_a_withheld_exercise(
+    tmp_path: Path, monkeypatch: pytest.MonkeyPatch, capsys: pytest.CaptureFixture[str], case: str
+) -> None:
+    zipped(tmp_path / "in/sheet.zip", DOUBTFUL[case][0])
+    monkeypatch.setenv("GITHUB_STEP_SUMMARY", str(tmp_path / "page.md"))
+    assert batch.run(tmp_path / "in", [EASY.id], None, tmp_path / "out", 1, github=True)
+    page = (tmp_path / "page.md").read_text("utf-8")
+    assert page.startswith("### Withheld for review") and "| withheld | 10 |" in page
+    assert re.search(f"^::error .*{REQUEST}", capsys.readouterr().out, re.MULTILINE)
 
 
 @pytest.mark.parametrize(

@@ -147,6 +147,7 @@ def test_results_from_before_the_time_limit_are_kept(tmp_path, monkeypatch):
     data = formats.gradescope((tmp_path / "results" / "results.json").read_text())
     assert [test["score"] for test in data["tests"]] == [10, 0]
     assert data["tests"][1]["output"] == gradescope.STOPPED
+    assert data["output"] == f"{gradescope.WITHHELD}\n{other} was {gradescope.STOPPED}"
 
 
 def test_the_zip_has_hidden_tests_and_nothing_is_overwritten(exercises, tmp_path):

@@ -76,7 +76,7 @@ def test_a_class_gets_the_marks_for_the_answers_to_its_seed(tmp_path: Path) -> N
         tmp_path,
         {
             "Ida": saved(READ, 2027) | saved(READ, 0) | saved(READ, 2026) | saved(TIMEOUTS, 2027),
-            "Pia": saved(READ, 0) | saved(TIMEOUTS, 2027, half.replace("\n", "\r\n")),
+            "Pia": saved(READ, 0, "leader\n") | saved(TIMEOUTS, 2027, half.replace("\n", "\r\n")),
             "Tom": saved(READ, 2027, "leader\n") | {"practice/progress.json": json.dumps(claim)},
         },
     )
@@ -86,6 +86,31 @@ def test_a_class_gets_the_marks_for_the_answers_to_its_seed(tmp_path: Path) -> N
         "Tom": "",
     }
     assert "is solved according to progress.json" in rows["Tom"]["remark"]
+
+
+def test_work_for_another_seed_is_withheld_and_the_row_names_both_seeds(tmp_path: Path) -> None:
+    def claim(name: str) -> dict[str, str]:
+        return {"practice/progress.json": json.dumps({"exercises": {name: {"state": "passed"}}})}
+
+    wrong = saved(READ, 2027, "leader\n")
+    without_comment = solution(READ, 2072).partition("\n")[2]
+    public, mistyped = (
+        f"for {name}, whereas the course has seed 2027"
+        for name in ("the public version", "seed 2072")
+    )
+    uploads = {
+        "Lost": (saved(READ, 0) | claim(READ), f"is right {public}"),
+        "Copied": (saved(READ, 2027, solution(READ, 0)), f"is right {public}"),
+        "Both": (wrong | saved(READ, 0), f"is right {public}"),
+        "Mistyped": (saved(READ, 2072), f"is right {mistyped}"),
+        "Pasted": (saved(READ, 2027, without_comment), f"is right {mistyped}"),
+        "Claimed": (wrong | claim(READ), f"it was solved {public}"),
+        "Missing": (saved(TIMEOUTS, 2027) | claim(f"seed-2072/{READ}"), f"was solved {mistyped}"),
+        "Misplaced": (wrong | saved(READ, 0, solution(READ, 2027)), "is right, but"),
+    }
+    rows = graded(tmp_path, {name: files for name, (files, _) in uploads.items()})
+    for name, (_, problem) in uploads.items():
+        assert rows[name]["points"] == "" and problem in rows[name]["remark"], name
 
 
 def test_a_checker_that_cannot_start_gives_no_mark(
