@@ -114,7 +114,9 @@ def _right_answer(exercise: Exercise, work: copies.Work, passes: Passes) -> Doub
         if not copies.is_edited(exercise, files):
             continue
         if copy not in graded and passes(exercise, files):
-            return Doubt(f"{copy.label} is right, but {graded[0].label} was graded", DECIDE)
+            return Doubt(
+                f"{copy.label} is right, but {graded[0].label} was graded", copies.KEEP_ONE
+            )
         for seed, other in variant.named_in(exercise, files[variant.ANSWER]):
             if passes(other, files):
                 return Doubt(f"{copy.label} is right {_for_another(exercise, seed)}", DECIDE)
