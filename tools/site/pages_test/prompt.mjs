@@ -215,6 +215,31 @@ const TESTS = {
     await names.first().waitFor({ state: "hidden" });
   },
 
+  async "a page without a block In etcd shows the functions, and has the switch"({ page, go }) {
+    for (const name of ["docs/try-etcd", "docs/etcd-map"]) {
+      await go(name);
+      if (name === "docs/etcd-map") await page.getByRole("button", { name: OPEN }).first().click();
+      const reader = readerOf(page);
+      await reader.box.scrollIntoViewIfNeeded();
+      await reader.run("etcdctl put color blue");
+      await reader.box.locator("summary").click();
+      await reader.sees(".path-chart li", "wrote entry");
+      const links = reader.box.locator(".path-functions a:visible", { hasText: "appendEntry" });
+      equal(await links.count(), 2, `${name} hides the functions`);
+      await page.locator(".in-etcd-switch input").uncheck();
+      equal(await links.count(), 0);
+      await page.locator(".in-etcd-switch input").check();
+    }
+  },
+
+  async "the chart of a partition negates a list of members with or"(visit) {
+    const reader = await opened(visit);
+    await reader.run("cut a; etcdctl put color red --command-timeout 100ms");
+    await reader.box.locator("summary", { hasText: "put color" }).click();
+    const row = reader.box.locator(".path-chart li", { hasText: "a sent entry" }).first();
+    match(await row.innerText(), /to b and c\. .*Nothing arrived at b or c\./);
+  },
+
   async "no path answers an experiment before its prediction"({ page, go }) {
     await go("docs/try-etcd");
     const experiment = page.locator("#a-write-that-times-out");

@@ -71,7 +71,8 @@ def page(app, pagename, templatename, context, doctree):
         app.add_js_file("play/start.js", type="module")
     if " open bugs " in context.get("body", ""):
         app.add_css_file("play/broken/broken.css")
-    if has_prompt(context.get("body", "")):
+    context["has_prompt"] = has_prompt(context.get("body", ""))
+    if context["has_prompt"]:
         app.add_css_file("play/animation/cluster.css")
         app.add_css_file("play/prompt/view/prompt.css")
         app.add_css_file("play/prompt/view/paths.css")

@@ -1,6 +1,6 @@
-// Opens or closes all blocks "In etcd", and with them a chapter's block "For reference". The
-// reader's choice, "open" or "closed", is stored under KEY for all editions. Without a choice, the
-// blocks are closed only on the route Learn Raft.
+// Opens or closes all blocks "In etcd", and with them a chapter's block "For reference" and the
+// functions in a prompt's charts. The reader's choice, "open" or "closed", is stored under KEY for
+// all editions. Without a choice, the blocks are closed only on the route Learn Raft.
 // This script runs before the first paint. Tested by pages_test/in_etcd.mjs.
 (() => {
   "use strict";
