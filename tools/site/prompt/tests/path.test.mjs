@@ -10,6 +10,7 @@ import { Run } from "./path_run.mjs";
 import { Reader } from "./reader.mjs";
 
 const SAYS = JSON.parse(process.env.BOOK_PATH_ROWS);
+const SINGULAR = /^\{who\}.*\b(its?|became an?)\b/; // a sentence that fits only one member
 
 /** Runs the lines, and returns the reader with `last(label)`, the latest story of that label. */
 async function after(...lines) {
@@ -146,8 +147,50 @@ test("a login and the shell's own calls get no story", async () => {
   const { recorder } = await after("leader", "etcdctl --user ann:secret put k v");
   assert.deepEqual(
     recorder.stories.map(({ label }) => label),
-    ["put k v"],
+    ["put k v --user=ann"],
   );
+});
+
+const labelsAfter = async (...lines) =>
+  (await after(...lines)).recorder.stories.map(({ label }) => label);
+
+test("a label has the command's flags, even after a long key, but no password", async () => {
+  const labels = await labelsAfter(
+    "etcdctl watch color &",
+    "etcdctl watch color --rev 3 &",
+    `etcdctl get ${"k".repeat(80)} --prefix -w json`,
+    "etcdctl --user ann --password secret del k --prev-kv=false",
+  );
+  assert.deepEqual(labels, [
+    "watch color",
+    "watch color --rev=3",
+    `get ${"k".repeat(55)}… --prefix --write-out=json`,
+    "del k --user=ann --password --prev-kv=false",
+  ]);
+});
+
+test("the labels of a lock or an election number its requests", async () => {
+  for (const line of ["lock x", "elect x me"]) {
+    const kinds = ["1: lease grant", "2: txn", "3: get", "4: get"];
+    assert.deepEqual(
+      await labelsAfter(`etcdctl ${line} &`),
+      kinds.map((kind) => `${line} (request ${kind})`),
+    );
+  }
+});
+
+test("the chart of a watch begins and ends with its stream", async () => {
+  const { last } = await after("etcdctl watch color &", "kill $!");
+  assert.deepEqual(outline(last("watch")), ["receiveWatch a", "watch a", "leaveWatch"]);
+});
+
+test("a chart counts a partitioned leader's heartbeats across the others' election", async () => {
+  const { last } = await after("cut a; etcdctl get color");
+  const rows = rowsOf(last("get"));
+  assert.ok(rowOf(last("get"), "leader"));
+  const heartbeats = rows.filter(({ name }) => name.startsWith("heartbeat"));
+  assert.equal(new Set(heartbeats.map(({ name }) => SAYS[name])).size, heartbeats.length);
+  assert.ok(heartbeats.at(-1).marks.every(({ count }) => count > 5));
 });
 
 test("recording is bounded, and keeps an open outcome and the open chart", async () => {
@@ -170,11 +213,13 @@ test("an idle cluster records next to nothing", async () => {
   assert.ok(recorder.steps.at(-1).order - before < 60, `${recorder.steps.at(-1).order - before}`);
 });
 
-test("every row of a random run is in the table, with the values that its sentence needs", async () => {
+test("every row of a random run is in the table, and its sentence fits its marks", async () => {
   const run = await Run.boot(3, new Recorder());
   const observe = () => {
     for (const { name, values, marks } of run.cluster.recorder.stories.flatMap(rowsOf)) {
       assert.ok(SAYS[name], name);
+      if (marks.some(({ who }) => who !== marks[0].who))
+        assert.doesNotMatch(SAYS[name], SINGULAR, `several members share the row ${name}`);
       for (const [, blank] of SAYS[name].matchAll(/\{(\w+)\}/g))
         assert.ok(
           marks.every((mark) => values[blank] ?? mark[blank]),

@@ -58,6 +58,7 @@ async function run(words, process) {
   }
   if (parsed.flags.help || !command.run) return showUsage(process, found);
   process.command = [...path, ...parsed.args]; // for the stories of its calls
+  process.shownFlags = parsed.shown;
   return command.run(new Command(process, found, parsed));
 }
 

@@ -73,12 +73,18 @@ export function findCommand(root, allWords) {
   return found;
 }
 
-/** Returns the arguments, those of them after "--", the given flags, and all flags' values. */
+/**
+ * Returns the arguments, those of them after "--", the given flags, all flags' values, and the
+ * given flags as text, without passwords.
+ */
 export function parseFlags(words, flags) {
-  const [rest, args, given] = [[...words], [], {}];
+  const [rest, args, given, shown] = [[...words], [], {}, []];
   const set = (name, text) => {
     const { parse, letter, isLacking } = flags[name];
     if (isLacking) lack(_("This page lacks the flag {flag}.", { flag: `--${name}` }));
+    if (name.endsWith("password") || (!takesValue(flags[name]) && text === "true"))
+      shown.push(`--${name}`);
+    else shown.push(`--${name}=${name === "user" ? text.split(":")[0] : text}`);
     try {
       given[name] = parse(text, given[name]);
     } catch (error) {
@@ -97,6 +103,7 @@ export function parseFlags(words, flags) {
     args: [...args, ...rest.slice(1)],
     afterDashes: rest.length ? rest.slice(1) : null,
     given,
+    shown,
     flags: { ...Object.fromEntries(initial), ...given },
   };
 }

@@ -1,5 +1,7 @@
 // Takes the steps that the probes record, and hands them to the stories of the latest requests and
 // events. It keeps a bounded number of steps and stories, and uses no DOM.
+import { _ } from "../../../../drawing/language.js";
+import { shortened } from "../cluster.js";
 import { Election, Expiry, Watch } from "./events.js";
 import { Request, Untraced } from "./request.js";
 
@@ -9,11 +11,13 @@ export const MAX_STEPS = 2000;
 const TRACED = /^\/(kv\/\w+|lease\/(grant|revoke)|cluster\/member\/(add|remove|update|promote))$/;
 const ROLES = ["follower", "preCandidate", "candidate", "leader"];
 
-/** A lock or an election makes several kinds of request, so its labels name the kind. */
-function labelOf(command, path) {
+/** If a command makes several requests, as a lock does, the labels number them and name the kind. */
+function labelOf({ command, shownFlags }, path, number) {
+  const line = [command, shownFlags].map((words) => shortened(words.join(" "))).join(" ").trim();
+  if (number === 1 && !["lock", "elect"].includes(command[0])) return line;
   const name = path.split("/").at(-1);
   const kind = { range: "get", deleterange: "del", grant: "lease grant" }[name] ?? name;
-  return [...command, ...(["lock", "elect"].includes(command[0]) ? [`(${kind})`] : [])].join(" ");
+  return _("{line} (request {number}: {kind})", { line, number, kind });
 }
 
 export class Recorder {
@@ -33,7 +37,7 @@ export class Recorder {
   watches = new Map();
 
   #names = new Map(); // by member ID
-  #processes = new WeakSet(); // that have had a story
+  #requests = new WeakMap(); // by process: how many of its requests have had a story
   #count = 0;
 
   constructor(maxStories = MAX_STORIES) {
@@ -46,12 +50,14 @@ export class Recorder {
     if (!command) return undefined;
     const Kind = path === "/watch" ? Watch : TRACED.test(path) ? Request : Untraced;
     const earlier = this.stories.findLast((story) => story.process === process);
-    if (this.#processes.has(process) && Kind === Untraced) return undefined;
-    this.#processes.add(process);
+    let number = this.#requests.get(process) ?? 0;
+    if (number && Kind === Untraced) return undefined;
     // A retry takes the place of an attempt that has left no trace, and so does a login's request.
     if (earlier instanceof Untraced || (earlier?.path === path && earlier.isRepeatable))
       this.stories.splice(this.stories.indexOf(earlier), 1);
-    const story = this.add(new Kind(this, { process, path, label: labelOf(command, path) }));
+    else this.#requests.set(process, ++number);
+    const label = labelOf(process, path, number);
+    const story = this.add(new Kind(this, { process, path, label }));
     context
       .wait(new Promise(() => {}))
       .catch((reason) => story.leave(this.#stamped({ at: cluster.now }), reason));

@@ -5,6 +5,8 @@ import { Read } from "./read.js";
 import { sentenceOfRequest } from "./sentences.js";
 import { Story } from "./story.js";
 
+const RECEIVING = { "/kv/put": "receivePut", "/kv/range": "receiveRead", "/watch": "receiveWatch" };
+
 /** A call that has no path, such as that of `endpoint status`. */
 export class Untraced extends Story {
   isTraced = false;
@@ -30,7 +32,7 @@ export class Call extends Story {
     if (this.end) return;
     this.end = Object.assign(step, { name: "leave" });
     const row = reason.message === "context deadline exceeded" ? "timeOut" : "leave";
-    this.note(row, step, {}, { who: "" });
+    this.note(this.path === "/watch" ? "leaveWatch" : row, step, {}, { who: "" });
   }
 
   close(row, step, values) {
@@ -47,8 +49,7 @@ export class Call extends Story {
     if (!this.call || step.call !== this.call) return;
     if (name === "receive") {
       this.member = member;
-      const rows = { "/kv/put": "receivePut", "/kv/range": "receiveRead" };
-      this.note(rows[this.path] ?? name, step);
+      this.note(RECEIVING[this.path] ?? name, step);
     } else if (name === "refused") this.end ??= step;
     else if (this.end) return;
     else if (name === "message") this.respond(step, JSON.parse(step.text));

@@ -3,6 +3,7 @@
 import { MAX_DELAY_MS } from "./story.js";
 
 const MIN_PAUSE_MS = 200;
+const FAULTS = ["exit", "load", "cut", "heal"];
 
 /** A message is "arrived", "late", or "lost" for as long as it has not arrived. */
 function fateOf({ isMessage, step: { at, arrival } }) {
@@ -13,6 +14,13 @@ function fateOf({ isMessage, step: { at, arrival } }) {
 
 const involves = (row, name) => row.marks.some(({ who, to }) => who === name || to === name);
 const isSame = (a, b) => a.who === b.who && a.to === b.to && a.fate === b.fate;
+
+/**
+ * Repetitions are not counted across a fault or a change of role. The exception is a message that
+ * did not get through, on which the new role of another member had no effect.
+ */
+const separates = (row, { who, fate }) =>
+  row.isCircumstance && (fate === "arrived" || FAULTS.includes(row.name) || involves(row, who));
 
 /** A mark may move up into a row if it passes no step of its own member or of its recipient. */
 function canJoin(rows, at, mark, time) {
@@ -33,11 +41,11 @@ function canJoin(rows, at, mark, time) {
  */
 export function rowsOf(story) {
   const rows = [];
-  let first = 0; // repetitions are not counted across a fault or a change of role
   for (const note of [...story.notes].sort((a, b) => a.step.order - b.step.order)) {
     const { row: name, step, values, who, to, role, isCircumstance } = note;
     const mark = { who, to, role, fate: fateOf(note), count: 1, isNeeded: story.needs(note) };
     const key = JSON.stringify([name, values]);
+    const first = rows.findLastIndex((row) => separates(row, mark)) + 1;
     const equal = rows.slice(first).flatMap((row) => (row.key === key ? row.marks : []));
     const repeated = !isCircumstance && equal.findLast((each) => isSame(each, mark));
     const shared = rows.findLastIndex((row) => row.key === key);
@@ -50,7 +58,6 @@ export function rowsOf(story) {
       const pause = step.at - (rows.at(-1)?.time ?? step.at);
       const pauseMs = pause >= MIN_PAUSE_MS ? pause : 0;
       rows.push({ name, values, key, marks: [mark], time: step.at, pauseMs, isCircumstance });
-      if (isCircumstance) first = rows.length;
     }
   }
   return rows;

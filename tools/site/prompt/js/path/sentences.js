@@ -8,6 +8,12 @@ export const namesOf = (names) =>
     ? names.join()
     : _("{others} and {last}", { others: listed(names.slice(0, -1)), last: names.at(-1) });
 
+/** Returns "a, b or c", for a negation. */
+export const anyOf = (names) =>
+  names.length < 2
+    ? names.join()
+    : _("{others} or {last}", { others: listed(names.slice(0, -1)), last: names.at(-1) });
+
 const sentence = (cause, effect) => _("{cause}; {effect}.", { cause, effect });
 
 /** What applying a committed entry did. */

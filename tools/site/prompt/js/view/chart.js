@@ -5,7 +5,7 @@ import { _, joinSentences, listed, translated } from "../../../../drawing/langua
 import { badge, el } from "../../../../drawing/shapes.js";
 import { among, drawing, make } from "../../../play/js/dom.js";
 import { rowsOf } from "../path/rows.js";
-import { namesOf } from "../path/sentences.js";
+import { anyOf, namesOf } from "../path/sentences.js";
 import { MAX_NOTES } from "../path/story.js";
 
 const LANE_PX = 30;
@@ -63,13 +63,12 @@ function link({ url, text }, root, label, attributes = {}) {
 }
 
 function remarkOf({ marks }) {
-  const recipients = (fate) => namesOf(unique(marks.map((one) => one.fate === fate && one.to)));
-  const [lost, late] = [recipients("lost"), recipients("late")];
+  const members = (fate, key) => unique(marks.map((one) => one.fate === fate && one[key]));
+  const [lost, late] = [anyOf(members("lost", "to")), namesOf(members("late", "to"))];
   const count = Math.max(...marks.map((mark) => mark.count));
   const isShared = unique(marks.map(({ who }) => who)).length > 1;
-  const senders = namesOf(unique(marks.map((one) => one.fate === "lost" && one.who)));
   const loss = isShared
-    ? _("Nothing arrived from {names}.", { names: senders })
+    ? _("Nothing arrived from {names}.", { names: anyOf(members("lost", "who")) })
     : _("Nothing arrived at {names}.", { names: lost });
   return joinSentences(
     count > 1 && _("This happened {count} times.", { count }),

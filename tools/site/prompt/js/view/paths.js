@@ -2,7 +2,6 @@
 // sentence, and it contains the chart, which is drawn only while the fold is open.
 import { _ } from "../../../../drawing/language.js";
 import { make } from "../../../play/js/dom.js";
-import { shortened } from "../cluster.js";
 import { chartOf } from "./chart.js";
 
 class Fold {
@@ -12,7 +11,7 @@ class Fold {
     this.story = story;
     this.sentence = make("span");
     this.body = make("div", { class: "path-body" });
-    const label = make(story.process ? "code" : "i", {}, shortened(story.label));
+    const label = make(story.process ? "code" : "i", {}, story.label);
     const summary = make("summary", {}, label, " ", this.sentence);
     this.element = make("details", { ontoggle: () => onToggle(this) }, summary, this.body);
   }
