@@ -47,6 +47,8 @@ export async function checkListings({ check, axe, browser, root }) {
   const { page, complaints, asked, close } = await arrives(browser, address, undefined, options);
   const it = hands(page);
   const repair = (attempt) => page.locator(`#repair-${attempt} button`).click();
+  const solved = () =>
+    page.locator(".b-repair", { hasText: "✓ solved" }).evaluateAll((all) => all.map(({ id }) => id));
   const step = (name, body) =>
     check(`listings: ${name}`, async () => {
       await body();
@@ -126,6 +128,7 @@ export async function checkListings({ check, axe, browser, root }) {
     const [mine, books] = await it.part(".listing-example[open] pre").allInnerTexts();
     assert.match(mine, /committed 5\napply \[3\/t2/);
     assert.match(books, /committed 2\napply \[\]/);
+    assert.deepEqual(await solved(), []);
     await it.replace("(committed, lastIndex())", "(committed, a.lastIndex())");
     assert.match(await it.run(), /ran and passed\..*empty-message ends as it should/s);
     assert.equal(await it.part(".listing-example mark").count(), 0);
@@ -137,6 +140,14 @@ export async function checkListings({ check, axe, browser, root }) {
       keys.filter((key) => key.includes("listings/log/")),
       ["raft-step-by-step.listings/log/attempt:keep-matching/code/raft/log.cpp"],
     );
+  });
+
+  await step("a repair that has passed has a mark, also after a reset and a reload", async () => {
+    assert.deepEqual(await solved(), ["repair-keep-matching"]);
+    await it.press("Reset");
+    await page.reload();
+    await page.locator("#repair-keep-matching button").waitFor();
+    assert.deepEqual(await solved(), ["repair-keep-matching"]);
   });
 
   await step("a repair that does no work, crashes or loops gets a verdict", async () => {

@@ -13,6 +13,7 @@ import { Report } from "../exercises/report.js";
 import { BuildError, manifest } from "../products.js";
 import { Edits, OWN } from "./edits.js";
 import { ListingReferee } from "./referee.js";
+import { keepRepaired } from "./repair_marks.js";
 import { ResultNotes } from "./result_notes.js";
 import { shortName, textIn, withBug } from "./tests.js";
 
@@ -89,6 +90,7 @@ export class Bench {
       if (!isWanted()) return;
       this.tested = JSON.stringify(files);
       const { pack, edits, bug, bugBox } = this;
+      if (result.passed && bug?.attempt) keepRepaired(this.chapter.slug, bug.attempt);
       this.notes.show(result, { pack, edits, files, bug, bugBox });
       this.editor.mark(result.diagnostics);
       this.#update();

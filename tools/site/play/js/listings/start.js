@@ -13,6 +13,7 @@
 import { _ } from "../../../../drawing/language.js";
 import { among, button, make } from "../dom.js";
 import { stateOf } from "../products.js";
+import { repairMark } from "./repair_marks.js";
 
 const place = document.querySelector("raft-listings");
 const chapter = JSON.parse(place.querySelector("script").textContent);
@@ -69,6 +70,7 @@ function addButtons(listings) {
     const hint = make("span", {}, ...among(sentence, { name: make("code", {}, bug.name) }));
     bug.goal = invitation.textContent.trim();
     invitation.append(opener(_("Repair it"), null, { bug, box }), hint);
+    hint.append(" ", repairMark(chapter.slug, bug.attempt));
     invitation.hidden = false;
   }
   for (const box of all(".b-run")) {
