@@ -315,6 +315,26 @@ later("search lists the chapter, then the glossary, then the API reference", asy
   return wanted.test(firsts) ? complaints.join("; ") : `the lists start with ${firsts}`;
 });
 
+later("search leaves room for the arrow before the number of further results", async () => {
+  const { page, close } = await open("search.html?q=stepLeader");
+  const gap = await page
+    .locator("#search-results summary")
+    .first()
+    .evaluate((summary) => {
+      const { left, width } = getComputedStyle(summary, "::before");
+      return parseFloat(getComputedStyle(summary).paddingLeft) - parseFloat(left) - parseFloat(width);
+    });
+  await close();
+  return gap > 4 ? "" : `the gap after the arrow is ${gap} px`;
+});
+
+later("search says that a query is in Chinese", async () => {
+  const { page, close } = await open(`search.html?q=${encodeURIComponent("快照 压缩")}`);
+  const summary = await page.locator(".search-summary").innerText();
+  await close();
+  return summary.includes("is in Chinese") ? "" : `the summary is ${summary}`;
+});
+
 later("search follows typing and updates the address", async () => {
   const { page, close } = await open("search.html");
   await page.locator(".search-field input").fill("tombstone");

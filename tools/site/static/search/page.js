@@ -103,6 +103,16 @@
     return created;
   }
 
+  /** Says that nothing was found. A query in the other language gets a link to that edition. */
+  function advice(query) {
+    const isChinese = /\p{Script=Han}/u.test(query);
+    if (isChinese === document.documentElement.lang.startsWith("zh")) return [texts.nothing];
+    const other = document.querySelector("a.other-language");
+    if (!other) return [texts.foreign];
+    const href = new URL(globalThis.searchAddress(query), other.href);
+    return [texts.foreign, " ", element("a", { href }, texts.other)];
+  }
+
   function show(query) {
     results.replaceChildren(summary);
     summary.textContent = "";
@@ -110,7 +120,7 @@
     engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
     const groups = Object.entries(engine.search(query)).filter(([, hits]) => hits.length);
     const count = groups.reduce((sum, [, hits]) => sum + hits.length, 0);
-    summary.textContent = count ? texts.found.replace("{count}", count) : texts.nothing;
+    summary.append(...(count ? [texts.found.replace("{count}", count)] : advice(query)));
     results.append(...groups.map(([name, hits]) => group(name, hits)));
   }
 
