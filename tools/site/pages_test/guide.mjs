@@ -14,6 +14,9 @@ const SOLVED = JSON.stringify({
 const BOOK_ORDER = ["entries-and-messages", "storage"]; // the neighbours of the chapter "log"
 const LEARN_ORDER = ["part-2", "storage"];
 
+const IN_BLOCK = "#resuming-and-reporting-progress"; // in the chapter "watch"
+const IN_STEP = "section[id^='step-5'] > p:last-of-type";
+
 const store = (page, key, value) =>
   page.evaluate((item) => localStorage.setItem(...item), [key, value]);
 const stored = (page, key) => page.evaluate((name) => localStorage.getItem(name), key);
@@ -47,6 +50,23 @@ async function readUpTo(page, section) {
     ([key, id]) => JSON.parse(localStorage.getItem(key))?.position.section === id,
     [READING, section],
   );
+}
+
+/** Scrolls to a passage of a block "In etcd" that the reader has opened, against the route. */
+async function readInBlock({ page, go }) {
+  await go("chapters/watch");
+  await page.evaluate(() => globalThis.BOOK_PROGRESS.update((all) => (all.route = "learn")));
+  await page.locator(`.b-in-etcd:has(${IN_BLOCK}) > summary`).click();
+  await page.locator(IN_BLOCK).evaluate((element) => element.scrollIntoView());
+  await frames(page);
+}
+
+async function isAtTop(page, selector) {
+  await page.evaluate(() => document.fonts.ready);
+  await frames(page);
+  ok(await page.locator(selector).isVisible(), `${selector} is in a closed fold`);
+  const { y } = await page.locator(selector).boundingBox();
+  ok(y > -100 && y < 200, `${selector} is at ${y} px`);
 }
 
 async function checkRoutes(visit, { root }) {
@@ -250,6 +270,44 @@ async function checkPlace(visit) {
     await mark(page, "chapters/front-door").waitFor();
   });
 
+  await visit("guide: place: reading continues at the passage, in its open block", async (it) => {
+    const { page, go } = it;
+    async function continuesAt(selector) {
+      await position(page);
+      await go("index");
+      await page.locator(".resume a").click();
+      await page.waitForURL(/watch\.html#/);
+      await isAtTop(page, selector);
+      await page.keyboard.press("Shift"); // the page stops following the passage
+    }
+    await readInBlock(it);
+    await continuesAt(IN_BLOCK);
+    await page.locator(IN_STEP).evaluate((element) => element.scrollIntoView());
+    const before = await position(page);
+    await page.setViewportSize(PHONE.viewport);
+    await page.locator(IN_STEP).evaluate((element) => element.scrollIntoView());
+    equal((await position(page)).section, before.section);
+    await continuesAt(IN_STEP);
+    const resumed = await position(page);
+    await continuesAt(IN_STEP);
+    deepEqual(await position(page), resumed, "continuing has moved the position");
+  });
+
+  await visit("guide: place: a position without a valid block leads to its heading", async (it) => {
+    const { page, go } = it;
+    const ofRelease180 =
+      '{"format":1,"route":"","finished":{},"position":{"page":"chapters/log","section":"the-problem","heading":"The problem","language":"en"}}';
+    const withBlock = (block) => ofRelease180.replace('"language"', `"block":${block},$&`);
+    for (const value of [ofRelease180, ...[999, -1, 1.5, '"x"'].map(withBlock)]) {
+      await go("index");
+      await store(page, READING, value);
+      await page.reload();
+      await page.locator(".resume a").click();
+      await page.waitForURL(/log\.html#the-problem$/);
+      await isAtTop(page, "#the-problem > h2");
+    }
+  });
+
   await visit("guide: place: a position with an old anchor continues", async ({ page, go }) => {
     const name = "chapters/a-disk-that-forgets";
     const section = "step-5-replace-a-file-atomically";
@@ -408,6 +466,29 @@ async function checkSwitch(visit) {
     await loaded;
     return page.url();
   };
+  await visit("chinese: the switch keeps the passage, in its open block", async (it) => {
+    const { page } = it;
+    await readInBlock(it);
+    match(await follow(page), /zh\/chapters\/watch/);
+    await isAtTop(page, IN_BLOCK);
+    await page.keyboard.press("Shift"); // the page stops following the passage
+    await page.locator(IN_STEP).evaluate((element) => element.scrollIntoView());
+    await follow(page);
+    await isAtTop(page, IN_STEP);
+  });
+  await visit("chinese: a query in the other language links to that edition", async (it) => {
+    const { page, go } = it;
+    for (const [from, query, to] of [
+      ["search", "快照 压缩", /zh\/search/],
+      ["zh/search", "straggler colleague", /(?<!zh)\/search/],
+    ]) {
+      await go(from);
+      await page.locator(".search-field input").fill(query);
+      await page.locator(".search-summary a").click();
+      await page.waitForURL((url) => to.test(url.pathname));
+      equal(await page.locator(".search-field input").inputValue(), query);
+    }
+  });
   for (const [width, options] of [
     [390, PHONE],
     [1440, { viewport: { width: 1440, height: 900 } }],

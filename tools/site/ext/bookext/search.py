@@ -233,7 +233,7 @@ def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
 def setup(app: Sphinx) -> None:
     app.add_directive("search-terms", SearchTerms)
     app.add_css_file("search.css")
-    app.add_js_file("search/landing.js", defer="defer")
+    app.add_js_file("search/landing.js", defer="defer", priority=499)  # before guide/tracking.js
     app.connect("builder-inited", _disable_sphinx_search)
     app.connect("doctree-resolved", _store)
     app.connect("html-collect-pages", _search_page)

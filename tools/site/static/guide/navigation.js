@@ -99,7 +99,9 @@
     document.documentElement.classList.toggle("has-progress", Boolean(page));
     if (!page) return;
     const link = box.querySelector("a");
-    link.href = page.href + (position.section && `#${encodeURIComponent(position.section)}`);
+    const { section, block } = position;
+    const query = block ? `?block=${block}` : ""; // see tracking.js
+    link.href = page.href + (section && `${query}#${encodeURIComponent(section)}`);
     const heading = position.language === document.documentElement.lang ? position.heading : "";
     link.textContent = heading ? `${page.title} › ${heading}` : page.title;
     const chapters = count(chaptersIn(document), (name) => finished[name] === true);

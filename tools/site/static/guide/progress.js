@@ -2,7 +2,10 @@
 //
 //   {"format": 1, "route": "learn", "finished": {"chapters/log": true},
 //    "position": {"page": "chapters/log", "section": "the-problem", "heading": "The problem",
-//                 "language": "en"}}
+//                 "block": 3, "language": "en"}}
+//
+// `block` counts the blocks of text after the heading: see tracking.js. If it is 0 or absent, as in
+// what release 1.8.0 stored, the position is the heading.
 //
 // Pages are stored by name, not by address, so all editions share the progress under any path
 // prefix. `false` in `finished` means that the reader has removed the mark. Exercises have their
@@ -56,11 +59,17 @@
   function read() {
     const found = stored(READING);
     const { route, finished, position } = found.format === FORMAT ? found : {};
-    const { page, section, heading, language } = object(position);
+    const { page, section, heading, block, language } = object(position);
     return {
       route: text(route),
       finished: object(finished),
-      position: { page: text(page), section: text(section), heading: text(heading), language },
+      position: {
+        page: text(page),
+        section: text(section),
+        heading: text(heading),
+        block: Number.isInteger(block) && block > 0 ? block : 0,
+        language,
+      },
     };
   }
 

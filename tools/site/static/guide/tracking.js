@@ -1,11 +1,20 @@
 // Follows the reading position: carries it to the other edition, saves it, and marks a page as
 // finished when the reader reaches its end. Only the pages of the routes are saved and marked.
+//
+// A position is a section, and the number of a block of text after the section's heading. Both are
+// the same in all editions and at all widths. A link to a position ends in ?block=NUMBER#SECTION.
 (() => {
   "use strict";
 
   const READING_LINE_PX = 120; // the current section is the last one that starts above this line
+  const LANDING_PX = 10; // a linked block starts this far above the line
   const SAVE_INTERVAL_MS = 300;
   const SCREENS = 3; // scrolling this far is reading, and jumping this far skips text
+  const HEADING = "article :is(section, article)[id] > :is(h1, h2, h3)";
+  const BLOCK = "article :is(p, pre, figure, dt, details, h4)";
+  // A position must not open an answer, and only a translation has the edition's note.
+  const UNCOUNTED =
+    ":is(figure, aside, .exercise details, .question, .answer) *, .edition-note, .write-it-moved";
 
   const all = (selector) => [...document.querySelectorAll(selector)];
   const linkTarget = () => document.getElementById(location.hash.slice(1));
@@ -15,21 +24,67 @@
     return box?.bottom > 0 && box.top < innerHeight;
   }
 
-  // "Write it yourself" changes the order of the headings.
-  const currentHeading = () =>
-    all("article :is(section, article)[id] > :is(h2, h3)").findLast((heading) => {
-      const { top, height } = heading.getBoundingClientRect();
-      return height > 0 && top < READING_LINE_PX && !heading.closest("details:not([open])");
-    });
+  // The players and the editors add their own text later, so they cannot change the numbers.
+  const counted = new Set(all(BLOCK).filter((block) => !block.matches(UNCOUNTED)));
+
+  /** Returns a heading, followed by the blocks up to the next heading. */
+  function blocksFrom(heading) {
+    const parts = all(`${HEADING}, ${BLOCK}`); // "Write it yourself" changes their order
+    const after = parts.slice(parts.indexOf(heading) + 1);
+    const end = after.findIndex((part) => part.matches(HEADING));
+    return [heading, ...after.slice(0, end < 0 ? Infinity : end).filter((one) => counted.has(one))];
+  }
+
+  function hasStarted(part) {
+    if (part.parentElement.closest("details:not([open])")) return false;
+    const { top, height } = part.getBoundingClientRect();
+    return height > 0 && top < READING_LINE_PX;
+  }
+
+  /** Returns {section, heading, block}. At the top of the page, all three are empty. */
+  function currentPosition() {
+    const heading = all(HEADING).findLast(hasStarted);
+    const blocks = heading ? blocksFrom(heading) : [];
+    let block = heading && !isInWindow(heading) ? blocks.findLastIndex(hasStarted) : 0;
+    // Only a position inside a fold opens the fold again.
+    if (blocks[block]?.open && blocks[block].contains(blocks[block + 1])) block += 1;
+    const isSection = heading?.matches("h2, h3");
+    return {
+      section: isSection || block ? heading.parentElement.id : "",
+      heading: isSection ? heading.textContent.replace(/§$/, "") : "",
+      block,
+    };
+  }
+
+  /** Shows the block that the address names, and removes its number from the address. */
+  function showLinkedBlock() {
+    const address = new URL(location);
+    const number = Number(address.searchParams.get("block"));
+    if (!number) return;
+    address.searchParams.delete("block");
+    history.replaceState(history.state, "", address);
+    const heading = all(HEADING).findLast((one) => one.parentElement.contains(linkTarget()));
+    const linked = heading && blocksFrom(heading)[number]; // the section may have become shorter
+    if (!linked) return;
+    const block = globalThis.BOOK_WRITE_IT?.noticeFor(linked) ?? linked;
+    const padding = parseFloat(getComputedStyle(document.documentElement).scrollPaddingTop) || 0;
+    block.style.scrollMarginTop = `${READING_LINE_PX - LANDING_PX - padding}px`;
+    globalThis.showPassage(block);
+  }
+  showLinkedBlock();
 
   /** All editions have the same anchors. A fragment without a target is a query or a run. */
   function carryPosition({ currentTarget: link }) {
     const query = new URLSearchParams(location.search);
     query.delete("passage"); // it quotes this edition's words
-    link.search = query;
     const target = linkTarget();
-    if (isInWindow(target) && !target.matches("section, #content")) link.hash = location.hash;
-    else link.hash = currentHeading()?.parentElement.id ?? (target ? "" : location.hash);
+    const { section, heading, block } = currentPosition();
+    const keepsFragment = target
+      ? isInWindow(target) && !target.matches("section, article, #content")
+      : location.hash && !heading;
+    if (block && !keepsFragment) query.set("block", block);
+    link.search = query;
+    link.hash = keepsFragment ? location.hash : section;
   }
   for (const link of all("a.other-language"))
     for (const type of ["click", "auxclick", "contextmenu"])
@@ -52,13 +107,7 @@
 
   function savePosition() {
     if (!isReading) return;
-    const current = currentHeading();
-    const position = {
-      page,
-      section: current?.parentElement.id ?? "",
-      heading: current?.textContent.replace(/§$/, "") ?? "",
-      language: document.documentElement.lang,
-    };
+    const position = { page, ...currentPosition(), language: document.documentElement.lang };
     if (JSON.stringify(position) !== JSON.stringify(progress.read().position))
       progress.update((stored) => (stored.position = position));
   }
@@ -98,7 +147,7 @@
     else if (moved > SCREENS) {
       // A jump keeps what was read if it resumes the text, or goes to the end without a link.
       const isInText = left > 0 && !linkTarget()?.closest(".for-reference");
-      const resumes = isResumed && isInText && currentHeading()?.parentElement.id === saved.section;
+      const resumes = isResumed && isInText && currentPosition().section === saved.section;
       hasRead &&= resumes || (ends.some(isInWindow) && !isInWindow(linkTarget()));
     }
     if (left > 0 && Math.abs(moved) <= 1) screensRead += moved;

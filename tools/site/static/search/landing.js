@@ -35,6 +35,31 @@
     location.assign(new URL(address, event.target.action));
   });
 
+  /** Opens the folds around a passage, and scrolls to it. guide/tracking.js also calls this. */
+  globalThis.showPassage = (passage) => {
+    for (let parent = passage.parentElement; parent; parent = parent.parentElement) {
+      if (parent.matches("details")) parent.open = true;
+      if (parent.matches("aside.margin")) parent.querySelector(".aside-box").checked = true;
+    }
+
+    // After Back or a reload, the browser restores the reader's own position.
+    if (performance.getEntriesByType("navigation")[0]?.type !== "navigate") return;
+    // Fonts and players move the passage while they load, so follow it until the reader takes over.
+    const follower = new ResizeObserver(() => passage.scrollIntoView());
+    let isFollowing = true;
+    const stop = () => {
+      isFollowing = false;
+      follower.disconnect();
+    };
+    // The browser jumps to the fragment after DOMContentLoaded, which would undo an earlier scroll.
+    addEventListener("DOMContentLoaded", () =>
+      setTimeout(() => isFollowing && follower.observe(document.querySelector("article"))),
+    );
+    for (const event of ["wheel", "pointerdown", "keydown"])
+      addEventListener(event, stop, { once: true, capture: true });
+    addEventListener("load", () => setTimeout(stop, SETTLING_MS));
+  };
+
   const wanted = letters(new URLSearchParams(location.search).get("passage") ?? "");
   if (!wanted || location.hash.startsWith("#play=")) return;
   const section = document.getElementById(location.hash.slice(1))?.closest("section");
@@ -45,25 +70,6 @@
   const passage =
     globalThis.BOOK_WRITE_IT?.noticeFor(block) ?? block.closest("details.question") ?? block;
   passage.classList.add("search-passage");
-  for (let parent = passage; parent; parent = parent.parentElement) {
-    if (parent.matches("details")) parent.open = true;
-    if (parent.matches("aside.margin")) parent.querySelector(".aside-box").checked = true;
-  }
-
-  // After Back or a reload, the browser restores the reader's own position.
-  if (performance.getEntriesByType("navigation")[0]?.type !== "navigate") return;
-  // Fonts and players move the passage while they load, so follow it until the reader takes over.
-  const follower = new ResizeObserver(() => passage.scrollIntoView());
-  let isFollowing = true;
-  const stop = () => {
-    isFollowing = false;
-    follower.disconnect();
-  };
-  // The browser jumps to the fragment after DOMContentLoaded, which would undo an earlier scroll.
-  addEventListener("DOMContentLoaded", () =>
-    setTimeout(() => isFollowing && follower.observe(document.querySelector("article"))),
-  );
-  for (const event of ["wheel", "pointerdown", "keydown"])
-    addEventListener(event, stop, { once: true, capture: true });
-  addEventListener("load", () => setTimeout(stop, SETTLING_MS));
+  if (passage.matches("details")) passage.open = true;
+  globalThis.showPassage(passage);
 })();
