@@ -109,7 +109,7 @@
     if (isChinese === document.documentElement.lang.startsWith("zh")) return [texts.nothing];
     const other = document.querySelector("a.other-language");
     if (!other) return [texts.foreign];
-    const href = new URL(globalThis.searchAddress(query), other.href);
+    const href = new URL(other.pathname + location.search + location.hash, location);
     return [texts.foreign, " ", element("a", { href }, texts.other)];
   }
 
