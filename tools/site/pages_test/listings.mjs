@@ -48,7 +48,9 @@ export async function checkListings({ check, axe, browser, root }) {
   const it = hands(page);
   const repair = (attempt) => page.locator(`#repair-${attempt} button`).click();
   const solved = () =>
-    page.locator(".b-repair", { hasText: "✓ solved" }).evaluateAll((all) => all.map(({ id }) => id));
+    page
+      .locator(".b-repair", { hasText: "✓ solved" })
+      .evaluateAll((all) => all.map(({ id }) => id));
   const step = (name, body) =>
     check(`listings: ${name}`, async () => {
       await body();

@@ -322,7 +322,9 @@ later("search leaves room for the arrow before the number of further results", a
     .first()
     .evaluate((summary) => {
       const { left, width } = getComputedStyle(summary, "::before");
-      return parseFloat(getComputedStyle(summary).paddingLeft) - parseFloat(left) - parseFloat(width);
+      return (
+        parseFloat(getComputedStyle(summary).paddingLeft) - parseFloat(left) - parseFloat(width)
+      );
     });
   await close();
   return gap > 4 ? "" : `the gap after the arrow is ${gap} px`;

@@ -13,7 +13,10 @@ const ROLES = ["follower", "preCandidate", "candidate", "leader"];
 
 /** If a command makes several requests, as a lock does, the labels number them and name the kind. */
 function labelOf({ command, shownFlags }, path, number) {
-  const line = [command, shownFlags].map((words) => shortened(words.join(" "))).join(" ").trim();
+  const line = [command, shownFlags]
+    .map((words) => shortened(words.join(" ")))
+    .join(" ")
+    .trim();
   if (number === 1 && !["lock", "elect"].includes(command[0])) return line;
   const name = path.split("/").at(-1);
   const kind = { range: "get", deleterange: "del", grant: "lease grant" }[name] ?? name;
