@@ -484,6 +484,8 @@ async function checkSwitch(visit) {
     ]) {
       await go(from);
       await page.locator(".search-field input").fill(query);
+      await page.locator(".search-summary a").waitFor();
+      await page.reload(); // the query now comes from the address
       await page.locator(".search-summary a").click();
       await page.waitForURL((url) => to.test(url.pathname));
       equal(await page.locator(".search-field input").inputValue(), query);

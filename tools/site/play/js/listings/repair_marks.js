@@ -1,6 +1,6 @@
-// The marks of the attempts that the reader has repaired. The browser stores each mark under the key
-// raft-step-by-step.repaired/CHAPTER/ATTEMPT, for all editions, and the value is the number of the
-// format. The marks are kept apart from those of the exercises, because no course grades a repair.
+// The marks of the attempts that the reader has repaired. The browser stores each mark under the
+// key raft-step-by-step.repaired/CHAPTER/ATTEMPT, for all editions, and the value is the number of
+// the format. The marks are kept apart from the exercises', because no course grades a repair.
 
 import { withStorage } from "../animation/views.js";
 import { make } from "../dom.js";

@@ -11,7 +11,7 @@ export const MAX_STEPS = 2000;
 const TRACED = /^\/(kv\/\w+|lease\/(grant|revoke)|cluster\/member\/(add|remove|update|promote))$/;
 const ROLES = ["follower", "preCandidate", "candidate", "leader"];
 
-/** If a command makes several requests, as a lock does, the labels number them and name the kind. */
+/** If a command makes several requests, as a lock does, each label has a number and a kind. */
 function labelOf({ command, shownFlags }, path, number) {
   const line = [command, shownFlags]
     .map((words) => shortened(words.join(" ")))
