@@ -190,6 +190,7 @@ test("a chart counts a partitioned leader's heartbeats across the others' electi
   assert.ok(rowOf(last("get"), "leader"));
   const heartbeats = rows.filter(({ name }) => name.startsWith("heartbeat"));
   assert.equal(new Set(heartbeats.map(({ name }) => SAYS[name])).size, heartbeats.length);
+  assert.equal(rows.filter(({ name }) => name === "noteIndex").length, 1);
   assert.ok(heartbeats.at(-1).marks.every(({ count }) => count > 5));
 });
 

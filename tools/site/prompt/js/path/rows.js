@@ -15,12 +15,11 @@ function fateOf({ isMessage, step: { at, arrival } }) {
 const involves = (row, name) => row.marks.some(({ who, to }) => who === name || to === name);
 const isSame = (a, b) => a.who === b.who && a.to === b.to && a.fate === b.fate;
 
-/**
- * Repetitions are not counted across a fault or a change of role. The exception is a message that
- * did not get through, on which the new role of another member had no effect.
- */
-const separates = (row, { who, fate }) =>
-  row.isCircumstance && (fate === "arrived" || FAULTS.includes(row.name) || involves(row, who));
+/** Repetitions are not counted across a fault, or a new role of a member that took part. */
+const separates = (row, { who, to, fate }) =>
+  row.isCircumstance &&
+  (FAULTS.includes(row.name) ||
+    row.marks.some((mark) => mark.who === who || (mark.who === to && fate === "arrived")));
 
 /** A mark may move up into a row if it passes no step of its own member or of its recipient. */
 function canJoin(rows, at, mark, time) {
