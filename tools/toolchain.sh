@@ -129,15 +129,18 @@ install_gcc() {
   # Our programs link the system's libraries, so they must use the system's C library too.
   rm -r "$folder/$machine-conda-linux-gnu/sysroot"
   libraries=$(realpath "$(dirname "$("$tools-gcc" -print-libgcc-file-name)")")
-  # `multilib` adds Debian's folders with the architecture's name to the search paths. The rpath
-  # lets programs find this GCC's libstdc++, which the system's loader does not know.
-  cat >>"$libraries/specs" <<END
-
+  # Programs find this GCC's own libraries through an rpath. The rpath of conda-forge's specs would
+  # also replace the system's zlib, and would remain in the packages.
+  ln -sf "$folder"/lib/lib*san.so.? "$folder"/lib/libatomic.so.? "$folder"/lib/libgomp.so.? "$libraries"
+  # A static program must link the functions for threads, to which the C++ library refers weakly.
+  threads=$(nm "$libraries/libstdc++.a" 2>/dev/null | sed -n 's/^ *w \(_*pthread_\)/-u \1/p' | sort -u | xargs)
+  # `multilib` adds Debian's folders with the architecture's name to the search paths.
+  cat "$libraries/builtin.specs" - >"$libraries/specs" <<END
 *multilib:
 .:../lib:$machine-linux-gnu ;
 
 *link:
-+ %{!static:%{!static-pie:%{!static-libgcc:-rpath $libraries}}}
++ %{static|static-pie:$threads;!static-libgcc:-rpath $libraries}
 
 END
   for each in gcc g++ cc c++; do wrap "$each" "$tools-$each" --sysroot=/; done
