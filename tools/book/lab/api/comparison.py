@@ -98,7 +98,7 @@ def _run_etcd_tests(raftetcd: Path, etcdctl: str, etcd: str, save: bool) -> list
     with terminal.Step("etcd's own tests"):
         rows = dict(common_suite.run(raftetcd, etcdctl, etcd))
     rows["all"] = {name: passed for cases in rows.values() for name, passed in cases.items()}
-    lines = [f"{'tests/common of etcd 3.7.4':<40}{'cases':>6}{'passed':>8}"]
+    lines = [f"{'tests/common of etcd 3.7.5':<40}{'cases':>6}{'passed':>8}"]
     lines += [
         f"{name:<40}{len(cases_of_row):>6}{sum(cases_of_row.values()):>8}"
         for name, cases_of_row in rows.items()

@@ -39,7 +39,7 @@ def table(cases: dict[str, bool], left_out: list[str], skipped: int) -> list[str
     for name in [*left_out, *(name for name, passed in cases.items() if not passed)]:
         reasons[failure_reason(name) or UNEXPECTED].append(name.removeprefix("Test"))
     lines = [
-        f"tests/e2e of etcd 3.7.4: {sum(cases.values())} cases pass, "
+        f"tests/e2e of etcd 3.7.5: {sum(cases.values())} cases pass, "
         f"{skipped} tests skip themselves, {sum(map(len, reasons.values()))} are listed here"
     ]
     for reason in (reason for reason in (UNEXPECTED, *UNSERVED) if reason in reasons):
