@@ -58,7 +58,8 @@ def among_etcds() -> list[Check]:
         long_check(
             "etcd-recovery",
             "the procedures of Recovering etcd keep their promises on etcd "
-            + " and ".join(etcd_recovery.OLDER_VERSIONS),
+            + ", ".join(etcd_recovery.OLDER_VERSIONS)
+            + " and, for a forced start that panics, 3.7.3",
             etcd_recovery.check_older,
             recovery,
             after=(*after, "etcd-stack"),

@@ -19,6 +19,8 @@ MODULE = "go.etcd.io/etcd/server/v3"
 # These files pin the patch versions.
 GO_MOD_FILES = {"3.5": "etcd35.mod", "3.6": "etcd36.mod", "3.7": "go.mod"}
 VERSIONS = ("3.4", *GO_MOD_FILES)  # 3.4 comes from the system, if it has that version
+# The last 3.7 in which a forced start can destroy the WAL (etcd#22646), and the file that pins it.
+FORCE_BUG_RELEASE, FORCE_BUG_MOD_FILE = "3.7.3", "etcd373.mod"
 COMPACTION_INTERVAL = 50  # revisions
 
 
@@ -77,6 +79,13 @@ def release(version: str) -> dict[str, str]:
     """Builds etcd, etcdctl and etcdutl of one version, or raises peers.Absent."""
     tools = {name: tool(name, version) for name in ("etcdctl", "etcdutl")}
     return tools | {"etcd": build_from_source(version)}
+
+
+def release_with_force_bug() -> dict[str, str]:
+    """Builds FORCE_BUG_RELEASE and the newest etcdctl and etcdutl, or raises peers.Absent."""
+    program = peers.PROGRAM.with_name(f"etcd-{FORCE_BUG_RELEASE}")
+    etcd = peers.built(peers.GO / "server", program, MODULE, FORCE_BUG_MOD_FILE)
+    return {name: tool(name) for name in ("etcdctl", "etcdutl")} | {"etcd": str(etcd)}
 
 
 class EtcdConnection(KvConnection):

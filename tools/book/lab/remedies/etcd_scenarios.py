@@ -124,6 +124,47 @@ def forcing_drops_a_write_not_known_to_be_committed(cluster: Cluster, operator: 
     expect_writes(cluster, 9)
 
 
+def put_database_ahead_of_wal(cluster: Cluster, operator: Operator) -> None:
+    """Leaves only the first member, whose database file has 10 writes and whose WAL has 5.
+
+    A crash has that result if a follower has applied entries that it has not saved yet. That moment
+    is too short to hit, so this function puts an earlier copy of the WAL back."""
+    survivor, lost = cluster.members
+    cluster.write(survivor)
+    survivor.stop()
+    earlier = survivor.segment.read_bytes()
+    survivor.start()
+    cluster.write(survivor)
+    survivor.stop()
+    survivor.segment.write_bytes(earlier)
+    lost.crash()
+    cluster.lose_disks(lost)
+    operator.run(survivor, "copy")
+
+
+def a_survivor_that_refuses_to_be_forced_can_be_restored(
+    cluster: Cluster, operator: Operator
+) -> None:
+    survivor, lost = cluster.members
+    put_database_ahead_of_wal(cluster, operator)
+    survivor.run_until("exceeds the last WAL entry index", operator.settings("force"))
+    operator.restore(survivor)
+    operator.add(lost)
+    expect_writes(cluster, 10)
+
+
+def a_survivor_that_panics_when_forced_can_be_restored(
+    cluster: Cluster, operator: Operator
+) -> None:
+    survivor, lost = cluster.members
+    put_database_ahead_of_wal(cluster, operator)
+    survivor.run_until("is out of range", operator.settings("force"))
+    survivor.run_until("failed to read WAL, cannot be repaired")  # even without the setting
+    operator.restore(survivor)
+    operator.add(lost)
+    expect_writes(cluster, 10)
+
+
 def a_learner_cannot_be_forced_but_can_be_restored(cluster: Cluster, operator: Operator) -> None:
     voter, learner = cluster.members
     cluster.write(voter)
@@ -272,6 +313,7 @@ SCENARIOS: dict[Scenario, tuple[Layout, ...]] = {
     a_backup_loses_later_writes_and_ends_old_watches: (Layout("file", True), VARIABLES, FLAGS),
     undoing_a_forced_start_keeps_the_others_writes: (FLAGS, VARIABLES, FILE),
     a_learner_cannot_be_forced_but_can_be_restored: (VARIABLES, FILE),
+    a_survivor_that_refuses_to_be_forced_can_be_restored: (FILE, FLAGS),
     replacing_ends_an_empty_second_cluster: (FLAGS, VARIABLES, FILE),
     every_restore_raises_the_revision: (VARIABLES,),
     the_database_file_has_every_write_after_a_stop: (LINKS,),
@@ -279,4 +321,8 @@ SCENARIOS: dict[Scenario, tuple[Layout, ...]] = {
     a_complete_wal_rebuilds_the_database_file: (FILE,),
     an_outdated_database_file_can_be_restored: (WAL_DIR,),
     a_failed_step_leaves_the_data_in_place: (LINKS,),
+}
+# These need etcds.FORCE_BUG_RELEASE.
+FORCE_BUG_SCENARIOS: dict[Scenario, tuple[Layout, ...]] = {
+    a_survivor_that_panics_when_forced_can_be_restored: (WAL_DIR, FLAGS),
 }
