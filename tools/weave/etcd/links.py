@@ -32,7 +32,7 @@ class Repository:
 # The releases that the book describes. Pages name them with the role `release`.
 PINNED = {
     "raft": Repository("etcd-io/raft", "v3.7.0", "b867cf13f6bc0dae21204302df97bc2355c3af55"),
-    "etcd": Repository("etcd-io/etcd", "v3.7.1", "5e7fd0de9a57db03ecc11794dc40403a734c07bb"),
+    "etcd": Repository("etcd-io/etcd", "v3.7.5", "fa584c3d18508839a18415675572391aeacd0646"),
 }
 # A path that starts with one of these is in etcd-io/etcd; any other path is in etcd-io/raft.
 ETCD_FOLDERS = (

@@ -21,10 +21,10 @@ RECORD = "chapters/etcd-releases.tsv"
 OLDER = {
     "3.6": {
         "raft": Repository("etcd-io/raft", "v3.6.0", "f35a02212416d045c574e30aa59d4b07c4b8d732"),
-        "etcd": Repository("etcd-io/etcd", "v3.6.14", "fc04cf702b0a46c2fd85547a2be05705b100a496"),
+        "etcd": Repository("etcd-io/etcd", "v3.6.18", "b75920eaf0766ba8c1cb373a6b426a1004986002"),
     },
     "3.5": {
-        "etcd": Repository("etcd-io/etcd", "v3.5.33", "9f4b125405c7fbd92e2c9cbb5235feffe1904a1d"),
+        "etcd": Repository("etcd-io/etcd", "v3.5.37", "2f2d50fba667842387f67a5dfcbbeb497768a5a2"),
     },
 }
 HEADER = facts.HEADER + [
