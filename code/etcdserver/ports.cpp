@@ -72,7 +72,8 @@ Ports::Ports(Service service, raftnet::HttpServer::Handle others)
       .http = [this](int socket) { http_->adopt(socket); },
       .closeIdleHttp = [this] { http_->closeIdle(); },
       .describeHttp = [this](int socket, bool tls) { access_.describe(socket, tls); },
-      .http2 = serveHttp};
+      .http2 = serveHttp,
+      .setHttpClient = [this](int socket, auto its) { http_->setClient(socket, its); }};
   servers_ = openClientListeners(flags, handlers, totals_);
   metricsPorts_ =
       openMetricsPorts(flags, [this](raftnet::HttpCall call) { take(std::move(call)); });

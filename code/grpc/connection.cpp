@@ -7,6 +7,7 @@
 #include <array>
 #include <utility>
 
+#include "raftnet/client_socket.hpp"
 #include "raftnet/connection_table.hpp"
 
 namespace grpc {
@@ -19,6 +20,10 @@ Connection::Connection(int socket, const TlsContext* tls,
       mailbox_(std::move(mailbox)),
       handlers_(handlers) {
   if (tls != nullptr) tls_.emplace(*tls, socket);
+}
+
+Connection::~Connection() {
+  if (httpClient_) httpClient_->detach();
 }
 
 bool Connection::mayRead() const {
@@ -34,7 +39,8 @@ bool Connection::read() {
     answer ? send(*answer) : end();
   }
   if (!mayRead()) return true;
-  const std::optional<std::string_view> bytes = client_.read();
+  const bool isTimed = !session_ && first_.empty();
+  const auto bytes = isTimed ? client_.readTimed(arrival_) : client_.read();
   if (!bytes) {  // an HTTP/1.1 client may half-close and still await its response
     if (http_) http_->endWriting();
     return hasSaidAll_ = http_.has_value();
@@ -53,6 +59,8 @@ bool Connection::read() {
 bool Connection::take(std::string_view plain) {
   if (session_) return session_->take(plain);
   if (!http_) return choose(plain);
+  // Some clients send an empty line after a body, which does not start a request.
+  if (plain.find_first_not_of("\r\n") != plain.npos) httpClient_->noteArrival(arrival_);
   http_->out += plain;
   return true;
 }
@@ -71,6 +79,8 @@ bool Connection::choose(std::string_view plain) {
     if (::socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends.data()) != 0)
       return false;
     http_.emplace(ends[0]);
+    httpClient_ = std::make_shared<raftnet::ClientSocket>(client_.fd());
+    handlers_.setHttpClient(ends[1], httpClient_);
     handlers_.describeHttp(ends[1], tls_.has_value());
     handlers_.http(ends[1]);
   } else {

@@ -40,6 +40,11 @@ struct Handlers {
   /// Receives each HTTP/2 request that is not gRPC, and must check HttpCall::rejection().
   /// If it is empty, such requests get status 415, and TLS prefers HTTP/1.1.
   raftnet::HttpServer::Handle http2 = {};
+
+  /// Learns whose bytes a socket relays, just before `http` receives the socket: see
+  /// raftnet::HttpServer::setClient().
+  std::function<void(int socket, std::shared_ptr<raftnet::ClientSocket>)> setHttpClient =
+      [](int, const auto&) {};
 };
 
 /// One client's connection, which only the server's thread uses. If read(), write() or
@@ -49,6 +54,7 @@ class Connection {
   /// `tls` is null for plain text. `tls` and `handlers` must outlive the connection.
   Connection(int socket, const TlsContext* tls, std::shared_ptr<Account> account,
              std::shared_ptr<Mailbox> mailbox, const Handlers& handlers);
+  ~Connection();
 
   /// Processes the bytes that have arrived from the client or from the HTTP/1.1 server.
   bool read();
@@ -94,8 +100,10 @@ class Connection {
   std::string first_;  // the first bytes, until they identify the protocol
   std::optional<Session> session_;
   std::optional<Socket> http_;
-  bool hasSaidAll_ = false;  // the client has closed its side
-  bool isEnding_ = false;    // close once the pending output is written
+  std::shared_ptr<raftnet::ClientSocket> httpClient_;  // set together with http_
+  csp::TimePoint arrival_ = {};  // when the HTTP/1.1 input reached the machine
+  bool hasSaidAll_ = false;      // the client has closed its side
+  bool isEnding_ = false;        // close once the pending output is written
   std::uint64_t written_ = 0;
   csp::TimePoint moved_ = csp::Clock::now();  // when the client last read or was idle
   csp::TimePoint usedAt_ = moved_;            // when the client last had a call

@@ -7,14 +7,29 @@
 #include <array>
 #include <cerrno>
 
-namespace grpc {
+#include "raftnet/client_socket.hpp"
 
-std::optional<std::string_view> Socket::read() {
-  static thread_local std::array<char, 1U << 16U> buffer;
-  const ssize_t size = ::recv(fd(), buffer.data(), buffer.size(), MSG_DONTWAIT);
-  if (size > 0) return std::string_view(buffer.data(), static_cast<std::size_t>(size));
+namespace grpc {
+namespace {
+
+thread_local std::array<char, 1U << 16U> readBuffer;
+
+std::optional<std::string_view> resultOfRead(ssize_t size) {
+  if (size > 0) {
+    return std::string_view(readBuffer.data(), static_cast<std::size_t>(size));
+  }
   if (size < 0 && (errno == EAGAIN || errno == EINTR)) return std::string_view();
   return std::nullopt;
+}
+
+}  // namespace
+
+std::optional<std::string_view> Socket::read() {
+  return resultOfRead(::recv(fd(), readBuffer.data(), readBuffer.size(), MSG_DONTWAIT));
+}
+
+std::optional<std::string_view> Socket::readTimed(csp::TimePoint& arrival) {
+  return resultOfRead(raftnet::receiveTimed(fd(), readBuffer, 0, arrival));
 }
 
 bool Socket::flush() {

@@ -11,6 +11,8 @@
 #include <string_view>
 #include <utility>
 
+#include "csp/timer.hpp"
+
 namespace grpc {
 
 /// Owns a file descriptor and closes it on destruction.
@@ -40,6 +42,9 @@ class Socket {
   /// Returns the available bytes, which may be empty, or nullopt at the end of the stream
   /// or after an error. The view is valid until this thread's next read of any socket.
   std::optional<std::string_view> read();
+
+  /// Like read(), and sets `arrival` to the time at which the bytes reached the machine.
+  std::optional<std::string_view> readTimed(csp::TimePoint& arrival);
 
   /// Writes as much of `out` as the kernel accepts. Returns false if the connection
   /// failed.

@@ -31,6 +31,8 @@ class DepartedClients : public testing::Test {
     api_ = newApi(raftdaemon::Flags(), *server_, store);
     http_ = *raftnet::HttpServer::open("http://127.0.0.1:0", [this](auto call) {
       call.request().came += std::chrono::minutes(1);  // it never times out or is old
+      if (call.request().path == "/kv/old")
+        call.request().timeToRead = std::chrono::hours(1);
       api_(std::move(call));
       ++queued_;
     });
@@ -40,13 +42,15 @@ class DepartedClients : public testing::Test {
     for (const int each : sockets_) ::close(each);
   }
 
-  // Returns the client's socket, after the server has queued the request.
-  int send(const std::string& line, const std::string& body = "1") {
+  // Returns the client's socket, after the server has queued the request. With MSG_MORE,
+  // the request is sent only by leave(), in one packet with the FIN.
+  int send(const std::string& line, const std::string& body = "1", int flags = 0) {
     const std::string url = base::text("http://127.0.0.1:", http_->port());
     const int socket = sockets_.emplace_back(*raftnet::connectTo(url));
     const std::string request = base::text(
         line, " HTTP/1.1\r\nHost: h\r\nContent-Length: ", body.size(), "\r\n\r\n", body);
-    EXPECT_EQ(::send(socket, request.data(), request.size(), 0), std::ssize(request));
+    EXPECT_EQ(::send(socket, request.data(), request.size(), flags), std::ssize(request));
+    if (flags == MSG_MORE) return socket;
     EXPECT_TRUE(csp::eventually([&] { return queued_ == sockets_.size(); }));
     return socket;
   }
@@ -100,6 +104,14 @@ TEST_F(DepartedClients, LoseTheirWritesButTheRestOfTheBatchIsApplied) {
   EXPECT_EQ(store.get("before"), "b");
   EXPECT_EQ(store.get("after"), "a");
   EXPECT_FALSE(store.get("departing") || store.get("blocker"));
+}
+
+TEST_F(DepartedClients, LoseAWriteThatWaitedInTheSocketButNotAYoungOne) {
+  elect();
+  EXPECT_EQ(statusAt(send("PUT /kv/old", "patient")), "204");
+  EXPECT_EQ(leave(send("PUT /kv/old", "departed", MSG_MORE)), "503");
+  EXPECT_EQ(leave(send("PUT /kv/young", "departed", MSG_MORE)), "204");
+  EXPECT_EQ(store.get("old"), "patient");
 }
 
 TEST_F(DepartedClients, LoseTheirMembershipChange) {

@@ -10,8 +10,8 @@ namespace raftdaemon {
 /// the age raftnet::kMinAbandonedAge, and at once after a change of leader, because the
 /// write could otherwise replace a newer one.
 inline bool hasLeft(const raftnet::HttpRequest& request, const server::Server& server) {
-  const bool isOld = csp::Clock::now() - request.came >= raftnet::kMinAbandonedAge;
-  return (isOld || server.hasLackedLeaderSince(request.came)) && request.hasHungUp();
+  return server.hasLackedLeaderSince(request.came) ? request.hasHungUp()
+                                                   : request.isAbandoned();
 }
 
 }  // namespace raftdaemon

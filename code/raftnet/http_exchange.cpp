@@ -64,6 +64,47 @@ HttpCall callOf(std::unique_ptr<Http2Stream> stream, HttpRequest request,
                                  .stream = std::move(stream)});
 }
 
+void ClientTable::set(int socket, std::shared_ptr<ClientSocket> client) {
+  const csp::MutexLock locked(lock_);
+  clients_[socket] = std::move(client);
+}
+
+void ClientTable::remove(int socket) {
+  const csp::MutexLock locked(lock_);
+  clients_.erase(socket);
+}
+
+std::shared_ptr<ClientSocket> ClientTable::clientOf(MHD_Connection* connection) {
+  const int socket = socketOf(connection);
+  const csp::MutexLock locked(lock_);
+  std::shared_ptr<ClientSocket>& client = clients_[socket];
+  if (!client) client = std::make_shared<ClientSocket>(socket);
+  return client;
+}
+
+void* ClientTable::onRequestLine(void* self, const char*, MHD_Connection* connection) {
+  static_cast<ClientTable*>(self)->clientOf(connection)->noteArrival(csp::Clock::now());
+  return nullptr;  // the request has no Exchange yet
+}
+
+// The end of a large body leaves the client's machine only when the server reads the
+// start, so only the start shows the request's age. A GET writes nothing, so its age is
+// not worth a system call.
+void ClientTable::onBody(Exchange& exchange, std::size_t bytes) {
+  if (exchange.isCall || (bytes != 0 && exchange.length != 0)) return;
+  const std::shared_ptr<ClientSocket> client = clientOf(exchange.connection);
+  if (bytes != 0) {
+    const char* length = MHD_lookup_connection_value(exchange.connection, MHD_HEADER_KIND,
+                                                     MHD_HTTP_HEADER_CONTENT_LENGTH);
+    const bool isWholeBody = length != nullptr && length == std::to_string(bytes);
+    if (!isWholeBody) client->noteUnreadInput();
+    return;
+  }
+  if (exchange.request.method != MHD_HTTP_METHOD_GET) client->noteLastInput();
+  exchange.request.timeToRead = client->takeAge();
+  exchange.request.hasHungUp = [client] { return client->hasHungUp(); };
+}
+
 #endif
 int socketOf(MHD_Connection* connection) {
   return MHD_get_connection_info(connection, MHD_CONNECTION_INFO_CONNECTION_FD)

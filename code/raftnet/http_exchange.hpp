@@ -9,11 +9,15 @@
 #include <microhttpd.h>
 
 #include <cstddef>
+#if STAGE >= API
+#include <map>
+#endif
 #include <memory>
 #include <optional>
 #include <string>
 
 #if STAGE >= API
+#include "raftnet/client_socket.hpp"
 #include "raftnet/http2_stream.hpp"
 #endif
 #include "raftnet/http_loop.hpp"
@@ -38,6 +42,32 @@ struct Exchange {
   HttpLoop* loop = nullptr;  ///< The loop that serves `connection`.
 };
 
+#if STAGE >= API
+/// The clients of a server's connections, by socket. It gives each HTTP/1 request its
+/// `timeToRead` and `hasHungUp`. Any thread may call its functions.
+class ClientTable {
+ public:
+  /// Makes `client` the client of `socket`, in place of the socket's own peer.
+  void set(int socket, std::shared_ptr<ClientSocket> client);
+
+  /// Removes a connection that is being closed.
+  void remove(int socket);
+
+  /// The library's callback for the first line of a request. `self` is the table.
+  static void* onRequestLine(void* self, const char* target, MHD_Connection* connection);
+
+  /// Must be called before `exchange` receives the next `bytes` of its body, and with 0
+  /// when the body is complete, even if the request is rejected.
+  void onBody(Exchange& exchange, std::size_t bytes);
+
+ private:
+  std::shared_ptr<ClientSocket> clientOf(MHD_Connection* connection);
+
+  csp::AnnotatedMutex lock_;
+  std::map<int, std::shared_ptr<ClientSocket>> clients_ RAFT_GUARDED_BY(lock_);
+};
+
+#endif
 /// Returns a request without parameters or a body. `path` is percent-encoded.
 HttpRequest newRequest(std::string method, std::string path);
 

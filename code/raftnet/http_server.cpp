@@ -100,6 +100,7 @@ struct HttpServer::Daemon {
     }
     auto& exchange = *static_cast<Exchange*>(*state);
 #if STAGE >= API
+    static_cast<Daemon*>(self)->clients.onBody(exchange, *size);
     const std::size_t most = static_cast<Daemon*>(self)->mostBytes;
 #else
     const std::size_t most = kMaxRequestBytes;
@@ -160,12 +161,6 @@ struct HttpServer::Daemon {
       connections.markBusy(socketOf(exchange.connection));
       ++calls;
     }
-#if STAGE >= API
-    exchange.request.hasHungUp = [socket = socketOf(exchange.connection)] {
-      pollfd hangUp{.fd = socket, .events = POLLRDHUP, .revents = 0};
-      return ::poll(&hangUp, 1, 0) > 0;
-    };
-#endif
     exchange.loop = &loop;
     MHD_suspend_connection(exchange.connection);
     handle(startCall(exchange));
@@ -196,6 +191,9 @@ struct HttpServer::Daemon {
     const csp::MutexLock locked(daemon.lock);
     if (!hasStarted) {
       daemon.connections.remove(socket);  // the library closes the socket after this call
+#if STAGE >= API
+      daemon.clients.remove(socket);
+#endif
       daemon.loop.post([] {});  // a library that was full listens again in its next run
       daemon.changed.notify_all();
     } else if (daemon.isClosing) {
@@ -292,6 +290,7 @@ struct HttpServer::Daemon {
   std::deque<int> unadopted RAFT_GUARDED_BY(lock);  // waiting for a free slot
 #if STAGE >= API
   std::size_t mostBytes = kMaxRequestBytes;
+  ClientTable clients;
 #endif
 };
 
@@ -321,6 +320,9 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::open(const std::string& ur
       MHD_OPTION_ARRAY, isSecret ? Certificates::options() : &none,       //
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
+#if STAGE >= API
+      MHD_OPTION_URI_LOG_CALLBACK, &ClientTable::onRequestLine, &daemon->clients,
+#endif
       MHD_OPTION_END);
   if (daemon->library == nullptr) ::close(*socket);
   if (!daemon->startLoop()) {
@@ -350,6 +352,7 @@ base::Result<std::unique_ptr<HttpServer>> HttpServer::withoutPort(
       MHD_OPTION_NOTIFY_CONNECTION, &Daemon::onConnection, daemon.get(),  //
       MHD_OPTION_NOTIFY_COMPLETED, &Daemon::onEnd, daemon.get(),          //
       MHD_OPTION_UNESCAPE_CALLBACK, &asItCame, nullptr,                   //
+      MHD_OPTION_URI_LOG_CALLBACK, &ClientTable::onRequestLine, &daemon->clients,
       MHD_OPTION_END);
   if (!daemon->startLoop()) {
     return make_error_code(std::errc::resource_unavailable_try_again);
@@ -366,6 +369,10 @@ void HttpServer::adopt(int socket) {
   }
   locked.unlock();
   daemon.addToLibrary(socket);
+}
+
+void HttpServer::setClient(int socket, std::shared_ptr<ClientSocket> client) {
+  daemon_->clients.set(socket, std::move(client));
 }
 
 void HttpServer::passRejections() {

@@ -35,7 +35,7 @@ inline constexpr std::size_t kMaxRequestBytes = 3U << 19U;
 #if STAGE >= API
 /// An HTTP/1 client may close its sending side and still wait for the response, which the
 /// server cannot tell from a disconnect. A request that could be served promptly
-/// therefore counts as abandoned only from this age on.
+/// therefore counts as abandoned only this long after its first byte reached the machine.
 inline constexpr std::chrono::seconds kMinAbandonedAge{1};
 
 #endif
@@ -45,7 +45,7 @@ struct HttpRequest {
   std::string path;                          ///< The path, with percent-encoding removed.
   std::map<std::string, std::string> query;  ///< The query parameters.
   std::string body;
-  csp::TimePoint came = {};  ///< When the last byte arrived.
+  csp::TimePoint came = {};  ///< When the server read the last byte.
   /// All query parameters in order. `query` has only the first one of each name.
   std::vector<std::pair<std::string, std::string>> parameters = {};
 #if STAGE >= LEASE
@@ -55,6 +55,14 @@ struct HttpRequest {
   /// Returns whether the client has closed the connection, its sending side or the HTTP/2
   /// stream. It does not block, and may be called until the request is answered.
   std::function<bool()> hasHungUp = [] { return false; };
+  /// How long before `came` an HTTP/1 request's first byte reached the machine, as far as
+  /// that is known. This time does not count against the request's timeout.
+  csp::Duration timeToRead = {};
+
+  /// Returns whether the request has the age kMinAbandonedAge and its client has hung up.
+  bool isAbandoned() const {
+    return csp::Clock::now() - came + timeToRead >= kMinAbandonedAge && hasHungUp();
+  }
 #endif
 };
 
@@ -73,6 +81,7 @@ using HttpHeaders = std::vector<std::pair<std::string, std::string>>;
 
 struct Exchange;
 #if STAGE >= API
+class ClientSocket;
 class Http2Stream;
 #endif
 
@@ -139,6 +148,9 @@ class HttpServer {
       Handle handle, std::size_t mostBytes, std::size_t maxConnections);
   /// Takes ownership of a connected socket and serves it. Any thread may call it.
   void adopt(int socket);
+  /// Declares that `socket`, which adopt() receives next, relays the bytes of `client`.
+  /// Arrival times and hang-ups then come from `client`. Any thread may call it.
+  void setClient(int socket, std::shared_ptr<ClientSocket> client);
 
   /// Makes the handler also receive the requests whose body was discarded because of its
   /// size or for lack of memory. The handler must then check HttpCall::rejection().

@@ -87,6 +87,9 @@ void raiseOpenFileLimit() {
 base::Result<int> listenAt(const std::string& url) {
   const auto listen = [](int socket, const addrinfo& address) {
     turnOn(socket, SOL_SOCKET, SO_REUSEADDR);
+#if STAGE >= API
+    turnOn(socket, SOL_SOCKET, SO_TIMESTAMP);  // see raftnet/client_socket.hpp
+#endif
     if (address.ai_family == AF_INET6) {  // the default depends on the system
       const int no = 0;
       setsockopt(socket, IPPROTO_IPV6, IPV6_V6ONLY, &no, sizeof(no));

@@ -195,8 +195,7 @@ class JsonCall final : public grpc::Call {
 
   bool isOver() const override {
     if (hasEnded_) return true;
-    const bool isYoung = csp::Clock::now() - arrival_ < raftnet::kMinAbandonedAge;
-    return (call_.http2Stream() != nullptr || !isYoung) && hasHungUp();
+    return call_.http2Stream() != nullptr ? hasHungUp() : call_.request().isAbandoned();
   }
   bool hasHungUp() const override { return hasEnded_ || call_.request().hasHungUp(); }
 
@@ -218,7 +217,6 @@ class JsonCall final : public grpc::Call {
   const JsonRoute& route_;
   raftnet::HttpCall call_;
   grpc::Request request_;
-  const csp::TimePoint arrival_ = request_.came;  // restartTimeout() does not change it
   const TakeSlot takeSlot_;
   grpc::Slot slot_;
   std::shared_ptr<void> held_;
@@ -244,6 +242,9 @@ void passOnWebSocket(raftnet::HttpCall call, const grpc::Handle& handle,
 
 #endif
 void passOnPost(raftnet::HttpCall call, const grpc::Handle& handle, TakeSlot takeSlot) {
+  if (call.request().isAbandoned()) {  // parsing a backlog would delay other clients
+    return call.answer(jsonError({Code::Canceled, "context canceled"}));
+  }
   auto asked = translate(call.request());
   auto* request = std::get_if<grpc::Request>(&asked);
   if (request == nullptr) return call.answer(jsonError(std::get<grpc::Status>(asked)));
