@@ -93,7 +93,7 @@ std::vector<std::string> warningsAbout(const Release& etcd) {
         "etcd ", toString(etcd),
         " checks permissions differently from raftetcd, so with authentication on, "
         "members can diverge at requests that clients send to that etcd; to prevent "
-        "that, upgrade to etcd 3.7.4"));
+        "that, upgrade to etcd 3.7.5"));
   }
   return warnings;
 }
