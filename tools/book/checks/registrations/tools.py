@@ -149,7 +149,7 @@ def of_own_clusters() -> list[Check]:
         ),
         long_check(
             "own-run-released",
-            "./book own run starts the trees of 1.2.0 to 1.7.0, and leaves them unchanged",
+            "./book own run starts the trees of 1.2.0 to 1.8.0, and leaves them unchanged",
             own_run.released_trees,
             inputs,
         ),

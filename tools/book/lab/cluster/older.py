@@ -24,8 +24,12 @@ EIGHTH = "4e9d39b17ce75651043091982c64601623915ad7"  # version 1.4.0
 NINTH = "2ee7c9519d6273db34439d8ec47914f671d77726"  # version 1.5.0
 TENTH = "5e089a620db92c8dd9f354cef605e64412e7e489"  # version 1.6.0
 ELEVENTH = "fc0b770007deaec623cf3c7aa77431e0c7ac6a58"  # version 1.7.0
+TWELFTH = "ba1bb8dbe0ba9550189d082971a7ed44da96720c"  # version 1.8.0
 # The releases that have raftetcd and install headers.
-SINCE_SECOND = (SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH, ELEVENTH)
+SINCE_SECOND = (
+    *(SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH),
+    *(ELEVENTH, TWELFTH),
+)
 # The first two releases list chapters that had no stage yet, which weave.story rejects.
 PLANNED_CHAPTER = re.compile(r"\[\[part\.chapter\]\]\n(?:\w.*\n)*planned = .*")
 

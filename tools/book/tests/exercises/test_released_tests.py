@@ -10,7 +10,13 @@ import pytest
 from book.common.paths import EXERCISES, ROOT
 from book.exercises import releases
 
-COMMITS = {"1.4.0": "4e9d39b1", "1.5.0": "2ee7c951", "1.6.0": "5e089a62", "1.7.0": "fc0b7700"}
+COMMITS = {
+    "1.4.0": "4e9d39b1",
+    "1.5.0": "2ee7c951",
+    "1.6.0": "5e089a62",
+    "1.7.0": "fc0b7700",
+    "1.8.0": "ba1bb8db",
+}
 # Replacements in the files of a release. A correction must not change what a file tests.
 CORRECTIONS = {
     ("1.4.0", "exercises/changing-many-at-once/which-way/test.cpp"): (

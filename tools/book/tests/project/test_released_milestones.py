@@ -8,7 +8,7 @@ import pytest
 
 from book.common.paths import ROOT
 
-RELEASE = "fc0b7700"
+RELEASE = "ba1bb8db"
 # Runs with the tools of either version. It reads only the test files, which saves most of the time.
 LIST_TESTS = """
 import json
