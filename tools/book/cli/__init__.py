@@ -10,9 +10,10 @@ from typing import Any
 import typer
 
 from book.cli import book, exercises, kubernetes, mutants, node, own, project, raftcheck, teachers
-from book.cli.app import app
+from book.cli.app import CONTEXT, app
 from book.common import local_http, process, terminal
 from book.common.refusal import Refusal
+from book.setup import python_packages
 from weave.errors import WeaveError, WeaveErrors
 
 __all__ = [
@@ -49,8 +50,15 @@ def main() -> None:
         process.end_all()
 
 
+def _install_python_packages(words: list[str]) -> None:
+    """Help needs no packages, and `./book read` installs its own while apt runs."""
+    if words and words[0] != "read" and set(words).isdisjoint(CONTEXT["help_option_names"]):
+        python_packages.ensure(python_packages.of_command(words[0]), terminal.step_before_output())
+
+
 def _main() -> None:
     try:
+        _install_python_packages(sys.argv[1:])
         sys.exit(app(sys.argv[1:] or ["--help"], prog_name="./book", standalone_mode=False) or 0)
     except UsageError as error:
         name = error.ctx.command_path if error.ctx else "./book"

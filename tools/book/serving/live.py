@@ -11,6 +11,7 @@ scene or exercise. Only the addresses that were missing reload.
 from __future__ import annotations
 
 import os
+import sys
 import threading
 import time
 from contextlib import suppress
@@ -80,6 +81,12 @@ class LiveSite:
     def place_player(self) -> None:
         with self._placing:
             player.install(self.folder)
+
+    def parse_ahead(self) -> None:
+        """Before a first build, parses the chapters on whichever core is idle, until `close`."""
+        if build.stamp().level == Level.NOTHING:
+            command = ["env", "-C", str(ROOT / "tools"), *build.LOWEST_PRIORITY, sys.executable]
+            process.beside([*command, "-B", "-m", "book.site.parse_ahead"], Path(os.devnull))
 
     def open(self) -> None:
         """Publishes the last build. If there is none, builds and publishes the entry pages, unless

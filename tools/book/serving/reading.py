@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import threading
+from concurrent.futures import Future
 
 from book.common import ports, terminal
 from book.common.paths import SITE, shown
@@ -10,7 +11,7 @@ from book.common.refusal import Refusal
 from book.etcd_source import checkouts
 from book.serving import server
 from book.serving.live import LiveSite
-from book.setup import install
+from book.setup import install, python_packages
 from book.site import build
 from book.wasm import core
 
@@ -29,7 +30,7 @@ def read(serve: bool, port: int | None) -> None:
     """Serves the book until Ctrl-C, or builds all of it for publishing. A port that is taken is
     reported before anything is installed."""
     if not serve:
-        install.ensure("read")
+        _install("read")
         checkouts.download_for_site()
         build.build_site()
         terminal.line(f"The book is in {shown(SITE)}.")
@@ -42,7 +43,8 @@ def read(serve: bool, port: int | None) -> None:
             # A dev container opens the browser as soon as the port is bound.
             site.folder.mkdir(parents=True, exist_ok=True)
             threading.Thread(target=listening.serve_forever, daemon=True).start()
-            install.ensure("text")
+            site.parse_ahead()
+            _install("text")
             threading.Thread(target=site.download_etcd_source, daemon=True).start()
             site.open()
             address = f"http://127.0.0.1:{listening.server_port}/"
@@ -51,6 +53,26 @@ def read(serve: bool, port: int | None) -> None:
             _serve(site, address)
         finally:
             site.close()
+
+
+def _install(group: str) -> None:
+    """Installs the group's system packages and Sphinx at the same time."""
+    sphinx: Future[None] = Future()
+
+    def install_sphinx() -> None:
+        try:
+            python_packages.ensure(python_packages.SITE, terminal.Quiet)
+        except Exception as error:
+            sphinx.set_exception(error)
+        else:
+            sphinx.set_result(None)
+
+    threading.Thread(target=install_sphinx, daemon=True).start()
+    install.ensure(group)
+    if python_packages.missing(python_packages.SITE):
+        with terminal.Step("Installing Sphinx"):
+            sphinx.result()
+    sphinx.result()
 
 
 def _serve(site: LiveSite, address: str) -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import math
 import re
 from dataclasses import dataclass
+from functools import lru_cache
 
 from weave.errors import WeaveError
 from weave.pages import attempts, coverage, excerpts, rst
@@ -73,9 +74,13 @@ def minutes_to_read_prose(text: str) -> int:
 
 
 def effort(history: History, chapter: Chapter) -> Effort:
-    path = history.root / chapter.page
-    directives = rst.read(path, history.root).directives
-    lines = path.read_text(encoding="utf-8").splitlines()
+    return _effort(history, chapter, (history.root / chapter.page).read_text(encoding="utf-8"))
+
+
+@lru_cache(maxsize=256)  # every syllabus and every reading path asks for its chapters
+def _effort(history: History, chapter: Chapter, text: str) -> Effort:
+    directives = rst.read(history.root / chapter.page, history.root).directives
+    lines = text.splitlines()
     last = lines.index(REFERENCE) if REFERENCE in lines else len(lines)
     unfolded = typed = 0
     files = set()

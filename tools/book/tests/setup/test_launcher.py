@@ -11,7 +11,7 @@ from book.common.paths import ROOT
 
 PYTHON = """#!/bin/sh
 case $* in
-"-m venv --clear "*) rm -rf "$4" && mkdir -p "$4/bin" && cp "$0" "$4/bin/python" ;;
+"-m venv --clear "*) rm -rf "$5" && mkdir -p "$5/bin" && cp "$0" "$5/bin/python" ;;
 "-m pip install "*) echo pip >>"$FOLDER/log" && [ ! -e "$FOLDER/offline" ] ;;
 *__main__.py*) echo "started in $BOOK_VENV" ;;
 esac

@@ -6,10 +6,11 @@ Tested by tools/site/ext/tests/test_speedups.py.
 from __future__ import annotations
 
 import re
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from typing import Any
 
 from docutils import nodes
+from docutils.parsers.rst.states import NestedStateMachine
 from sphinx.application import Sphinx
 from sphinx.transforms import SphinxSmartQuotes
 
@@ -38,10 +39,30 @@ def quote_tokens(transform: Any, texts: list[nodes.Text]) -> Iterator[tuple[str,
         yield kind if TYPOGRAPHY.search(text) else "literal", text
 
 
+class LazyStates(dict[str, Any]):
+    """Creates a parser's states on first use. docutils creates all fifteen for every list and
+    every directive, although such a parser enters only one or two."""
+
+    def __init__(self, machine: Any, classes: Iterable[type]) -> None:
+        self._machine = machine
+        self._classes = {state.__name__: state for state in classes}
+
+    def __missing__(self, name: str) -> Any:
+        state = self[name] = self._classes[name](self._machine, self._machine.debug)
+        if hasattr(self._machine, "memo"):  # `run` has already initialized the other states
+            state.runtime_init()
+        return state
+
+
+def add_states_lazily(machine: Any, classes: Iterable[type]) -> None:
+    machine.states = LazyStates(machine, classes)
+
+
 def setup(app: Sphinx) -> None:
     replacements: list[tuple[type, str, Any]] = [
         (nodes.Node, "_fast_findall", find_all),
         (SphinxSmartQuotes, "get_tokens", quote_tokens),
+        (NestedStateMachine, "add_states", add_states_lazily),
     ]
     for owner, name, method in replacements:
         setattr(owner, name, method)
