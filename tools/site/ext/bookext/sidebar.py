@@ -6,7 +6,7 @@ two pages in one folder differ only in which entries are marked as current.
 
 import re
 from functools import lru_cache
-from posixpath import dirname, join, normpath
+from posixpath import basename, dirname, join, normpath
 
 from bs4 import BeautifulSoup  # a dependency of Furo
 
@@ -49,7 +49,7 @@ def _current(found, last):
 
 def without_api_pages(tree: str, folder: str) -> str:
     """Removes the hundreds of API pages from the tree of `folder`, unless it is their own."""
-    if folder == GENERATED:
+    if folder == GENERATED or f"{basename(GENERATED)}/" not in tree:
         return tree
     soup = BeautifulSoup(tree, "html.parser")
     for link in soup.select("li > a"):

@@ -124,7 +124,8 @@ def _resolve(app: Sphinx, env: Any, node: Any, text: nodes.Element) -> nodes.Nod
     if entry := next((entry for entry in entries(env) if entry.name == name), None):
         return entry.link(app, node["refdoc"], explicit if node["refexplicit"] else None)
     # A handout has only some of the chapters.
-    absent = next((e for e in symptoms.in_book(Path(app.srcdir), name) if e.name == name), None)
+    candidates = symptoms.in_book(Path(app.srcdir), f".. symptom:: {name}")
+    absent = next((entry for entry in candidates if entry.name == name), None)
     return absent and (explicit if node["refexplicit"] else nodes.inline("", f"“{absent.title}”"))
 
 
