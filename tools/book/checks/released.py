@@ -11,6 +11,8 @@ import sys
 import textwrap
 from pathlib import Path
 
+from book.common import terminal
+from book.setup import python_packages
 from book.teaching.timings import LECTURES
 from book.translation import editions
 
@@ -100,4 +102,5 @@ def _anchors(page: Path) -> set[str]:
 if __name__ == "__main__":
     if len(sys.argv) != 2 or not Path(sys.argv[1], "index.html").exists():
         sys.exit("name the folder of a built site, such as build/site")
+    python_packages.ensure(["lxml"], terminal.Step)
     add(Path(sys.argv[1]), LISTING)

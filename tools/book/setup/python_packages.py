@@ -5,7 +5,6 @@ Tested by tests/setup/test_python_packages.py.
 """
 
 import importlib
-import os
 import re
 import sys
 import sysconfig
@@ -36,6 +35,7 @@ NOT_COMPILED = r"/site-packages/(pip|.*/tests?)/"
 
 
 def of_command(name: str) -> tuple[str, ...]:
+    """Returns the packages that `./book NAME` needs."""
     if name == "test":
         return tuple(re.findall(r"^([\w.-]+)==", REQUIREMENTS.read_text("utf-8"), re.MULTILINE))
     return SITE + EXTRA.get(name, ())
@@ -43,10 +43,8 @@ def of_command(name: str) -> tuple[str, ...]:
 
 def missing(packages: Iterable[str]) -> list[str]:
     """Returns the packages to install: none in an environment that ./book has not created."""
-    venv = os.environ.get("BOOK_VENV")
-    if not venv or Path(venv).resolve() != Path(sys.prefix).resolve():
-        return []
-    return sorted(set(packages).difference(_added()))
+    is_ours = ADDED.with_name("installed").exists()  # written by the file `book`
+    return sorted(set(packages).difference(_added())) if is_ours else []
 
 
 def ensure(packages: Collection[str], step_kind: type[terminal.Step]) -> None:

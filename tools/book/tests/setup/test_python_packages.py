@@ -1,7 +1,6 @@
 """Each command installs the Python packages that it needs, and no others."""
 
 import re
-import sys
 import threading
 from pathlib import Path
 
@@ -21,7 +20,7 @@ LINTERS = {"pytest", "mypy", "ruff"}
 def installed(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> list[str]:
     """Collects the packages that pip is asked for, in a new environment of ./book."""
     packages: list[str] = []
-    monkeypatch.setenv("BOOK_VENV", sys.prefix)
+    (tmp_path / "installed").touch()
     monkeypatch.setattr(python_packages, "ADDED", tmp_path / "added")
     monkeypatch.setattr(python_packages, "_install", packages.extend)
     return packages
@@ -47,10 +46,8 @@ def test_help_installs_nothing(installed: list[str]) -> None:
     assert not installed
 
 
-def test_a_foreign_environment_is_left_alone(
-    installed: list[str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    monkeypatch.setenv("BOOK_VENV", str(tmp_path))
+def test_a_foreign_environment_is_left_alone(installed: list[str], tmp_path: Path) -> None:
+    (tmp_path / "installed").unlink()
     cli._install_python_packages(["test"])
     assert not installed
 
@@ -68,7 +65,7 @@ def test_reading_installs_sphinx_while_apt_runs(
 def test_a_failure_of_pip_is_reported_and_retried(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setenv("BOOK_VENV", sys.prefix)
+    (tmp_path / "installed").touch()
     monkeypatch.setattr(python_packages, "ADDED", tmp_path / "added")
     monkeypatch.setattr(install, "ensure", lambda _: None)
     failure = process.run(["sh", "-c", "echo no network; exit 1"])

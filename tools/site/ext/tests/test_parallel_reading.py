@@ -1,5 +1,6 @@
 """Builds a small site with two readers."""
 
+import re
 import subprocess
 import sys
 from pathlib import Path
@@ -34,10 +35,10 @@ def build(folder: Path, text: str) -> subprocess.CompletedProcess[str]:
     return subprocess.run(command, cwd=folder, capture_output=True, text=True, timeout=300)
 
 
-def test_two_processes_read_all_pages_and_their_labels_are_merged(tmp_path: Path) -> None:
+def test_at_most_two_processes_read_all_pages_and_their_labels_are_merged(tmp_path: Path) -> None:
     done = build(tmp_path, "")
     assert done.returncode == 0, done.stderr
-    assert "readers: 2" in done.stdout or "readers: 1\n" in done.stdout
+    assert re.search("readers: [12]$", done.stdout, re.MULTILINE)
 
 
 def test_the_error_of_a_reader_ends_the_build(tmp_path: Path) -> None:
