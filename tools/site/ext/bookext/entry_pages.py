@@ -10,7 +10,6 @@ from __future__ import annotations
 import os
 import re
 
-from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.builders.html import StandaloneHTMLBuilder
 from sphinx.config import Config
@@ -30,11 +29,10 @@ def active() -> bool:
 
 
 class EntryBuilder(StandaloneHTMLBuilder):
-    """Does not write the reduced pages."""
+    """Neither resolves nor writes the reduced pages."""
 
-    def write_doc(self, docname: str, doctree: nodes.document) -> None:
-        if docname in COMPLETE:
-            super().write_doc(docname, doctree)
+    def write_documents(self, docnames: set[str]) -> None:
+        self._write_serial(sorted(COMPLETE))
 
 
 def _follows_an_entry_page(docname: str) -> bool:
