@@ -28,10 +28,6 @@ base::Result<confchange::Members> changeThreeVoters(const ConfChangeV2& change);
 template <auto changed>
 struct DirectCall {
   friend base::Result<confchange::Members> changeThreeVoters(const ConfChangeV2& change) {
-    return call(change);
-  }
-  // g++ 12 rejects these local variables inside the friend function.
-  static base::Result<confchange::Members> call(const ConfChangeV2& change) {
     confchange::Members three;
     const tracker::Inflights window(1);
     for (const NodeId id : {1U, 2U, 3U}) {

@@ -38,7 +38,7 @@ TEST(Voter, AnswersTheSameCandidateTheSame) {
   Machine p = machineOf(1, {1, 2, 3});
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject);
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)
-      << "2 has the vote already: the first response was lost, and 2 retries";
+      << "2 has the vote already: the network has duplicated its request";
   step(p, heartbeat(2, 1, 1));
   p.write();
   EXPECT_FALSE(answerTo(p, voteRequest(2, 1, 1)).reject)

@@ -17,15 +17,18 @@ COMMITS = {
     "1.7.0": "fc0b7700",
     "1.8.0": "ba1bb8db",
 }
-# Replacements in the files of a release. A correction must not change what a file tests.
+# Replacements in the files of the releases. A correction must not change what a file tests.
 CORRECTIONS = {
-    ("1.4.0", "exercises/changing-many-at-once/which-way/test.cpp"): (
-        "    confchange::Members three;\n",
+    "exercises/changing-many-at-once/which-way/test.cpp": (
         "    return call(change);\n"
         "  }\n"
         "  // g++ 12 rejects these local variables inside the friend function.\n"
-        "  static base::Result<confchange::Members> call(const ConfChangeV2& change) {\n"
-        "    confchange::Members three;\n",
+        "  static base::Result<confchange::Members> call(const ConfChangeV2& change) {\n",
+        "",
+    ),
+    "exercises/elections/whom-to-vote-for/test.cpp": (
+        "the first response was lost, and 2 retries",
+        "the network has duplicated its request",
     ),
 }
 
@@ -41,7 +44,7 @@ def test_the_cut_tests_equal_the_released_tests(release: str) -> None:
             if released := archive.extractfile(member):
                 text = (ROOT / member.name).read_text("utf-8")
                 cut = releases.tests_of(releases.parse(release), text)
-                old, new = CORRECTIONS.get((release, member.name), ("", ""))
+                old, new = CORRECTIONS.get(member.name, ("", ""))
                 assert cut == released.read().decode().replace(old, new), member.name
 
 
