@@ -17,7 +17,7 @@ from book.packing import packages
 
 CURRENT_ETCD = "3.7"
 OURS = "raftetcd"
-RELEASES = {commit[:8]: commit for commit in (older.SECOND, older.THIRD, older.ELEVENTH)}
+RELEASES = {each[:8]: each for each in (older.SECOND, older.THIRD, older.ELEVENTH, older.TWELFTH)}
 GO_REMEDY = "install a current Go, and let it reach a module proxy"
 
 

@@ -19,7 +19,7 @@ from weave import moved
 from weave.cpp import lexer
 from weave.files import write_if_changed
 
-BASELINE = older.ELEVENTH
+BASELINE = older.TWELFTH
 FOLDER = BUILD / "test" / "released-api"
 PREFIX = FOLDER / "installed"
 INSTALLED_HEADERS = PREFIX / "include" / "raft-step-by-step"
@@ -79,13 +79,8 @@ def build_manual(release: Release) -> None:
 
 def build_uses(release: Release, uses: list[Use]) -> None:
     """Builds the program with all `uses`, and the upgraded program of the page of changes."""
-    before, after = upgrade_example(CHANGES.read_text(encoding="utf-8"))
     host = FOLDER / "host"
-    write_if_changed(host / "before.cpp", before)
-    command = ["c++", "-std=c++20", "-fsyntax-only", f"-I{release.include}", f"{host}/before.cpp"]
-    if not (done := process.run(command, timeout=600)).ok:
-        raise Refusal(f"the old program of {CHANGES.name} never compiled:\n{done.tail(12)}")
-    write_if_changed(host / "upgraded.cpp", after)
+    write_if_changed(host / "upgraded.cpp", upgraded_example(CHANGES.read_text(encoding="utf-8")))
     write_if_changed(host / "program.cpp", released_program.program(release.code, uses))
     write_if_changed(host / HOST.name, HOST.read_text(encoding="utf-8"))
     modules = ";".join(sorted(path.name for path in release.code.iterdir()))
@@ -93,14 +88,11 @@ def build_uses(release: Release, uses: list[Use]) -> None:
     _build("programs for the released headers", host, host / "b", *options)
 
 
-def upgrade_example(page: str) -> tuple[str, str]:
-    """Returns the program in the page's diff, before and after the upgrade."""
+def upgraded_example(page: str) -> str:
+    """Returns the program in the page's diff, after the upgrade."""
     [block] = re.findall(r"code-block:: diff\n\n((?:(?:   .*)?\n)+)", page)
     lines = textwrap.dedent(block).splitlines()
-    before, after = (
-        "".join(f"{line[1:]}\n" for line in lines if not line.startswith(sign)) for sign in "+-"
-    )
-    return before, after
+    return "".join(f"{line[1:]}\n" for line in lines if not line.startswith("-"))
 
 
 def successors() -> Iterator[Use]:

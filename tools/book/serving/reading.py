@@ -29,6 +29,7 @@ IN_BACKGROUND = {
 def read(serve: bool, port: int | None) -> None:
     """Serves the book until Ctrl-C, or builds all of it for publishing. A port that is taken is
     reported before anything is installed."""
+    install.require_toolchain("read")
     if not serve:
         _install("read")
         checkouts.download_for_site()

@@ -55,7 +55,7 @@ def test_another_program_never_has_the_name_of_ours(tmp_path, name, title):
 def test_beside_is_checked_before_anything_is_built(tmp_path):
     (tmp_path / "text").touch()
     for wrong in ("", "c709", tmp_path, tmp_path / "text", tmp_path / "missing"):
-        with pytest.raises(Refusal, match=r"neither a release nor .* c7098299, fc0b7700$"):
+        with pytest.raises(Refusal, match=r"neither a release nor .* fc0b7700, ba1bb8db$"):
             command.run("puts", save=False, beside=str(wrong))
     with pytest.raises(Refusal, match="use --beside with one of puts, stalls, restart$"):
         command.run("auth", save=False, beside="c7098299")

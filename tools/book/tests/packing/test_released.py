@@ -1,5 +1,6 @@
 """The test of the released API notices each kind of incompatible change."""
 
+import re
 import subprocess
 from pathlib import Path
 
@@ -63,7 +64,7 @@ def program(tmp_path_factory: pytest.TempPathFactory) -> str:
 
 def compiles(program: str, header: str, include: Path) -> bool:
     write(include / "m/a.hpp", header)
-    command = ["g++", "-std=c++20", "-fsyntax-only", f"-I{include}", "-xc++", "-"]
+    command = ["g++", "-std=c++23", "-fsyntax-only", f"-I{include}", "-xc++", "-"]
     return not subprocess.run(command, input=program, text=True, check=False).returncode
 
 
@@ -89,6 +90,7 @@ def test_a_name_must_be_reachable_from_its_released_header(tmp_path: Path) -> No
 
 
 def test_the_page_of_changes_upgrades_a_removed_path() -> None:
-    before, after = released.upgrade_example(released.CHANGES.read_text(encoding="utf-8"))
-    [old], [new] = (released.INCLUDE.findall(text) for text in (before, after))
+    page = released.CHANGES.read_text(encoding="utf-8")
+    [old] = re.findall(r'-#include "(.+)"', page)
+    [new] = released.INCLUDE.findall(released.upgraded_example(page))
     assert moved.load().paths[f"code/{old}"] == f"code/{new}"

@@ -13,7 +13,7 @@ from book.common.refusal import Refusal
 from book.serving import reading
 from book.setup import install, python_packages
 
-LINTERS = {"pytest", "mypy", "ruff"}
+LINTERS = {"pytest", "mypy", "ruff", "ruamel.yaml"}
 
 
 @pytest.fixture
