@@ -119,6 +119,11 @@ for (const [line, label, sentence] of [
   ["etcdctl put k v; etcdctl compaction 2", "compaction", /history before revision 2/],
   ["etcdctl lease grant 3; sleep 5", "Lease", /^The lease expired on a.*had no keys/],
   ["etcdctl watch k & sleep 1; etcdctl put k v", "watch", /revision 2, and then notified/],
+  [
+    "etcdctl put k 1; etcdctl put k 2; etcdctl compaction 3; etcdctl watch k --rev 2",
+    "watch",
+    /canceled the watch, because a compaction had discarded the history before revision 3/,
+  ],
   ["etcdctl lock l & sleep 1; etcdctl lock l &", "lock", /^An older key is ahead in the queue/],
   ["etcdctl member add d --peer-urls $peer_d --learner", "member", /3 of 4 members had a vote/],
   ["crash a; leader", "Election", /became the leader of term \d, with the votes of b and c/],

@@ -440,6 +440,13 @@ const CLAUSES = [
     },
   ],
   [
+    "Member {member} canceled the watch, because a compaction had discarded the history before revision {compacted}",
+    DEFINITE,
+    isAtMember,
+    ({ call }, { compacted }) =>
+      ok(call.responses.some((each) => Number(each.compact_revision) === compacted)),
+  ],
+  [
     "Member {member} canceled the watch",
     DEFINITE,
     isAtMember,

@@ -103,6 +103,8 @@ export class Watch extends Call {
   /** The proposal of the entry that made that revision, if the latest steps include it. */
   proposal = null;
   wasCanceled = false;
+  /** The revision of the compaction for which the member canceled the watch, or 0. */
+  compacted = 0;
 
   get isOpen() {
     return !this.end;
@@ -142,10 +144,11 @@ export class Watch extends Call {
     recorder.add(Object.assign(next, { call, member, createdAt })).respond(step, response);
   }
 
-  respond(step, { header, created, canceled, events }) {
+  respond(step, { header, created, canceled, events, compact_revision: compacted = 0 }) {
     if (created) this.createdAt ??= Number(header.revision);
     if (canceled) {
       this.wasCanceled = true;
+      this.compacted = Number(compacted);
       this.close("cancelWatch", step);
     } else if (created) this.note("watch", step, {}, { who: this.member });
     if (!events) return;

@@ -224,6 +224,11 @@ export function sentenceOfWatch(story) {
   const { member, revision, createdAt, end, isInQueue } = story;
   const values = { member, revision, index: story.proposal?.entry?.index };
   if (!member) return ofUnreceived(story);
+  if (story.compacted)
+    return _(
+      "Member {member} canceled the watch, because a compaction had discarded the history before revision {compacted}.",
+      story,
+    );
   if (story.wasCanceled) return _("Member {member} canceled the watch.", values);
   if (!revision) {
     if (end) return _("The watch on {member} ended without an event.", values);
