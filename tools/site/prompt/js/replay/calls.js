@@ -82,8 +82,9 @@ export class Call {
 }
 
 export class ObservedCluster extends Cluster {
-  /** Null, or {line, onCall(call), onResponse(call, response)}. If `onCall` returns a promise, the
-   * request leaves the client after that promise has resolved. */
+  /** Null, or {line, onCall(call), onResponse(call, response), onEnd(call)}. If `onCall` returns a
+   * promise, the request is delayed until that promise has resolved. The request then arrives even
+   * if its client has stopped waiting, so that a short timeout cannot avoid a task's fault. */
   observer = null;
 
   /** The option `isOwn` marks a call of the exercise, which is not recorded. */
@@ -99,8 +100,7 @@ export class ObservedCluster extends Cluster {
     };
     let opened;
     const send = () => {
-      if (call.endedAt === null)
-        opened = super.open(member, path, request, { ...options, onMessage });
+      opened = super.open(member, path, request, { ...options, onMessage });
     };
     const delay = observer.onCall(call);
     if (delay) delay.then(send);
@@ -113,6 +113,7 @@ export class ObservedCluster extends Cluster {
       cancel: () => {
         call.endedAt ??= this.now;
         opened?.cancel();
+        observer.onEnd(call);
       },
     };
   }

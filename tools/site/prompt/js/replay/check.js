@@ -13,7 +13,7 @@ import { LIMITS, Run } from "./run.js";
 /** By the key `task` of exercise.toml. */
 const TASKS = { Copy, FormerHolder, Replacement, StaleRead, Stock, Timeouts };
 
-/** The situations in which an answer must be right. Each has a `title`, unless it is alone. */
+/** The situations in which every answer must be right. Each has a `title`, unless it is alone. */
 export const casesOf = (exercise) => TASKS[exercise.task].CASES ?? [{}];
 
 /** Returns why a script is not run at all, or "". */
@@ -55,7 +55,8 @@ export async function checkScript(module, exercise, { [FILE]: script }) {
   const excess = excessOf(script);
   if (excess) return { ...verdict([part(_("your script"), false, [excess])]), said: "" };
   let first;
-  for (const situation of casesOf(exercise)) {
+  const cases = [...casesOf(exercise)];
+  for (const situation of cases) {
     const run = await play(module, exercise, situation, script);
     await run.finish();
     const goals = run.abort ? [[_("your script"), run.abort]] : run.task.goals(run);
@@ -64,6 +65,7 @@ export async function checkScript(module, exercise, { [FILE]: script }) {
     );
     const result = { ...verdict(parts), said: transcriptOf(run), run };
     first ??= result;
+    cases.push(...(run.task.furtherCases?.() ?? []));
     if (result.passed) continue;
     const { call, line = call?.line } = goals.find(([, failure]) => failure)[1];
     return { ...result, story: call?.story, at: line ? line - 1 : undefined };

@@ -157,6 +157,10 @@ export class Run {
     this.task.onResponse?.(this, call, response);
   }
 
+  onEnd(call) {
+    this.task.onEnd?.(this, call);
+  }
+
   async #runProgram(name, program, args, process) {
     this.#countStep();
     if (this.abort) lack(this.abort.problem);

@@ -15,7 +15,8 @@ export class Copy {
   refusal = refuseFaults;
   #copy = new Map();
   #reads = []; // that have replaced a part of the copy, as {request, revision}
-  #starts = new Map(); // the first revision of each watch of the whole prefix, by its call
+  #starts = new Map(); // the first revision of each running watch of the whole prefix, by its call
+  #ended = []; // the first and the last revision of each such watch that the reader has ended
   #turns = 0;
 
   constructor(vary) {
@@ -44,6 +45,14 @@ export class Copy {
     if (call.reads.length || response.created) run.act(() => this.#letBobWrite(run));
   }
 
+  /** Bob also writes between two watches, so the second watch cannot rely on the first. */
+  onEnd(run, call) {
+    if (!this.#starts.has(call)) return;
+    this.#ended.push({ first: this.#starts.get(call), last: run.history.at(-1).revision });
+    this.#starts.delete(call);
+    run.act(() => this.#letBobWrite(run));
+  }
+
   finish(run) {
     return this.#letBobWrite(run);
   }
@@ -64,7 +73,9 @@ export class Copy {
 
   /** Whether the watches began too late for some keys, even if Bob has changed none of those. */
   #hasGap() {
-    const start = Math.min(...this.#starts.values());
+    let start = Math.min(...this.#starts.values());
+    for (const { first, last } of [...this.#ended].reverse())
+      if (start <= last + 1) start = Math.min(start, first);
     return [this.prefix, ...this.#copy.keys()].some((key) =>
       this.#reads.every(({ request, revision }) => !covers(request, key) || revision + 1 < start),
     );

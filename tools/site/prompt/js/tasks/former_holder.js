@@ -1,5 +1,6 @@
 // The exercise locks/the-former-holder. The values of the writes say who sends them.
 import { N_, _ } from "../../../../drawing/language.js";
+import { keyRange } from "../etcdctl/kv.js";
 import { refuseFaults } from "./faults.js";
 
 const TTL = 3600; // longer than a run, so that only the task ends a lease
@@ -13,8 +14,9 @@ export class FormerHolder {
 
   refusal = refuseFaults;
 
-  constructor(vary, { paused }) {
-    this.key = vary("office/page");
+  /** The client `paused` loses the lock just before its write number `attempt`. */
+  constructor(vary, { paused, attempt = 1 }) {
+    Object.assign(this, { attempt, key: vary("office/page") });
     this.clients = [
       { name: "Ada", lease: 0x7a, value: vary("red") },
       { name: "Bob", lease: 0x3b, value: vary("blue") },
@@ -22,6 +24,7 @@ export class FormerHolder {
       ...client,
       lock: `${vary("printer")}/${client.lease.toString(16)}`,
       isPaused: client.name === paused,
+      attempts: 0,
     }));
   }
 
@@ -39,8 +42,10 @@ export class FormerHolder {
   async beforeWrite(run, call) {
     const [ada, bob] = this.clients;
     const sender = this.clients.find(({ value }) => call.mayStore(this.key, value));
+    if (!sender) return;
+    sender.attempts += 1;
     if (sender === bob) await this.#endLease(run, ada, _("Ada unlocks, and Bob gets the lock."));
-    if (!sender?.isPaused) return;
+    if (!sender.isPaused || sender.attempts !== this.attempt) return;
     const note = _("{name} pauses before sending this write, and loses the lock.", sender);
     await this.#endLease(run, sender, note);
   }
@@ -50,11 +55,25 @@ export class FormerHolder {
     for (const client of this.clients) await this.#endLease(run, client);
   }
 
+  /** A lease ends only once, so each later write of the run without pauses needs its own case. */
+  furtherCases() {
+    if (this.clients.some(({ isPaused }) => isPaused)) return [];
+    return this.clients.flatMap(({ name, attempts }) =>
+      Array.from({ length: attempts - 1 }, (_unused, at) => {
+        const values = { name, attempt: at + 2 };
+        const title = _("{name}'s lease ends just before attempt {attempt}", values);
+        return { title, paused: name, attempt: values.attempt };
+      }),
+    );
+  }
+
   async #endLease(run, client, note) {
     const { leases = [] } = await run.request("/lease/leases", {});
-    if (!leases.some(({ ID }) => Number(ID) === client.lease)) return;
-    await run.request("/lease/revoke", { ID: client.lease });
-    if (note) run.say(note);
+    const hasLease = leases.some(({ ID }) => Number(ID) === client.lease);
+    if (hasLease) await run.request("/lease/revoke", { ID: client.lease });
+    // A put of the lock's key detaches the key from the lease, but must not save the lock.
+    await run.request("/kv/deleterange", keyRange(client.lock));
+    if (hasLease && note) run.say(note);
   }
 
   /** Returns the client whose key was the oldest just before a revision. */

@@ -1,5 +1,5 @@
 // The exercise v3-api/take-exactly-one.
-import { N_, _ } from "../../../../drawing/language.js";
+import { N_, _, translated } from "../../../../drawing/language.js";
 import { fromBase64 } from "../etcdctl/bytes.js";
 import { keyRange } from "../etcdctl/kv.js";
 import { covers, pairOf } from "../replay/calls.js";
@@ -17,11 +17,17 @@ function holds({ target, result, value, ...numbers }, state) {
   return result === "NOT_EQUAL" ? order !== "EQUAL" : order === result;
 }
 
+const COMMITTED = {
+  title: N_("Your first attempt is committed, and Bob comes last"),
+  bob: "last",
+  isKept: true,
+};
+
 export class Stock {
   // After the timeout, the stock looks the same in the first two cases.
   static CASES = [
     { title: N_("Your first attempt is lost, and Bob comes right after it"), bob: "after" },
-    { title: N_("Your first attempt is committed, and Bob comes last"), bob: "last", isKept: true },
+    COMMITTED,
     { title: N_("Your first attempt is lost, and Bob comes last"), bob: "last" },
     { title: N_("Bob comes just before your first attempt"), bob: "before", isKept: true },
   ];
@@ -29,6 +35,7 @@ export class Stock {
   refusal = refuseFaults;
   #firstAttempt = null;
   #bobsRevision = 0;
+  #rejectedWrites = 0; // before the first attempt, such as a put with an unknown lease
 
   constructor(vary, situation) {
     Object.assign(this, { situation, key: vary("shop/stock"), count: Number(vary("50")) });
@@ -41,11 +48,15 @@ export class Stock {
 
   /** Cuts off the leader, so that the first attempt is in its log alone. */
   async beforeWrite(run, call) {
-    const { isKept, bob } = this.situation;
+    const { isKept, bob, spared = 0 } = this.situation;
     if (this.#firstAttempt || !call.mayStore(this.key)) return;
     // A write whose comparisons keep it from running must not use up the timeout.
     const { succeeded } = await run.request("/kv/txn", { compare: call.request.compare });
     if (!call.mayStore(this.key, undefined, call.putsIf(succeeded))) return;
+    if (this.#rejectedWrites < spared) {
+      this.#rejectedWrites += 1;
+      return;
+    }
     this.#firstAttempt = call;
     const { cluster } = run;
     if (bob === "before") await this.#letBobTakeOne(run);
@@ -80,6 +91,25 @@ export class Stock {
     }
     run.say(_("The network works again."));
     if (this.situation.bob === "after") await this.#letBobTakeOne(run);
+    if (this.situation !== COMMITTED) return;
+    const { kvs = [] } = await run.request("/kv/range", keyRange(this.key));
+    if (Number(kvs[0]?.version) !== 1) return;
+    this.#firstAttempt = null;
+    this.#rejectedWrites += 1;
+    run.say(_("That write was rejected, so your first attempt is still to come."));
+  }
+
+  /**
+   * A write that the servers reject must not use up the timeout. Only the case COMMITTED can
+   * recognise such a write, so the other cases run again, and let those writes pass.
+   */
+  furtherCases() {
+    const spared = this.#rejectedWrites;
+    if (this.situation !== COMMITTED || !spared) return [];
+    return Stock.CASES.filter((each) => each !== COMMITTED).map((each) => {
+      const title = _("{title} (rejected writes do not count)", { title: translated(each.title) });
+      return { ...each, title, spared };
+    });
   }
 
   async finish(run) {

@@ -25,7 +25,7 @@ export class ExercisePrompt {
   #queue = Promise.resolve();
 
   constructor(module, exercise, editor) {
-    Object.assign(this, { module, exercise, editor, cases: casesOf(exercise) });
+    Object.assign(this, { module, exercise, editor, cases: [...casesOf(exercise)] });
     const keys = { c: () => this.#type(INTERRUPT), d: () => this.#type(END_OF_INPUT) };
     this.console = new Console((line) => this.#type(line), keys);
     this.cards = make("div");
@@ -83,12 +83,23 @@ export class ExercisePrompt {
 
   #use(run, script) {
     [this.#run, this.#script, this.#shownCount] = [run, script, 0];
-    this.choice.selectedIndex = this.cases.indexOf(run.situation);
+    this.#select(run.situation);
     this.members = new Members(run.cluster, (line) => this.#type(line, true));
     this.cards.replaceChildren(this.members.element);
     this.cards.classList.toggle("is-faultless", Boolean(run.task.refusal?.("crash", [])));
     this.console.output.replaceChildren();
     this.#draw();
+  }
+
+  /** A verdict may rest on one of the task's further cases, which then joins the list. */
+  #select(situation) {
+    let at = this.cases.findIndex(({ title }) => title === situation.title);
+    if (at < 0) {
+      at = this.cases.length;
+      this.choice.append(make("option", {}, situation.title));
+    }
+    this.cases[at] = situation;
+    this.choice.selectedIndex = at;
   }
 
   /** The command of a card's button must not become the input of another command. */
