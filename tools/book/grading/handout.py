@@ -11,6 +11,7 @@ import html
 import json
 import platform
 import re
+import statistics
 import tempfile
 import textwrap
 from collections.abc import Callable, Collection, Iterator, Sequence
@@ -138,18 +139,22 @@ def _files(exercise: Exercise) -> dict[str, str]:
     return workspace.starter(exercise) | companions
 
 
-def address(exercise: Exercise) -> str:
-    """Returns the address of an exercise at the prompt with its seed. It is relative to the site's
-    root if that is unknown."""
-    query = f"?seed={exercise.seed}" if exercise.seed else ""
-    return f"{origin.site()}chapters/{exercise.chapter}.html{query}#exercise-{exercise.path.name}"
+def address(exercise: Exercise, course: Course) -> str:
+    """Returns the address of an exercise at the prompt, relative to the site's root if that is
+    unknown. The site stores the query for the other exercises, so the query has their numbers of
+    hints too. The seed 0 removes the stored seed of an earlier course."""
+    hints = {item.exercise.path.name: item.hints for item in course.items if item.exercise.task}
+    usual = statistics.mode(hints.values())
+    query = f"seed={exercise.seed}&hints={usual}"
+    query += "".join(f"&hints-{name}={count}" for name, count in hints.items() if count != usual)
+    return f"{origin.site()}chapters/{exercise.chapter}.html?{query}#exercise-{exercise.path.name}"
 
 
 def _in_browser(course: Course) -> str:
     """Returns the README's section on the exercises at the prompt, if the course has any."""
     link = "<{}>" if origin.site() else "`{}` on the book's site"
     links = "".join(
-        f"* {item.exercise.title}: {link.format(address(item.exercise))}\n"
+        f"* {item.exercise.title}: {link.format(address(item.exercise, course))}\n"
         for item in course.items
         if item.exercise.task
     )

@@ -1,5 +1,5 @@
 // Tests the page of the exercises at the prompt. The check `exercises-prompt` tests their rules.
-import { deepEqual, equal, match, ok } from "node:assert/strict";
+import { deepEqual, equal, match } from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { gunzipSync } from "node:zlib";
 import { variedScript } from "../../judge/seeds.js";
@@ -7,20 +7,24 @@ import { checkScript } from "../prompt/js/replay/check.js";
 import { hasProduct } from "./manifest.mjs";
 import { PHONE, visitor } from "./visitor.mjs";
 
-const READ = "v3-api/an-overwritten-value";
+export const READ = "v3-api/an-overwritten-value";
 const ALL = [
   ...[READ, "v3-api/two-timeouts", "v3-api/take-exactly-one", "locks/the-former-holder"],
   ...["watch/a-copy-without-a-gap", "membership-api/replace-a-dead-member"],
 ];
 const SEEDS = Array.from({ length: 20 }, (_, at) => 2020 + at);
 
-const fileOf = (id, name) =>
+export const fileOf = (id, name) =>
   readFileSync(new URL(`../../../exercises/${id}/${name}`, import.meta.url), "utf8");
 
-async function opened(page, root, id, query = "") {
+export async function opened(page, root, id, query = "") {
   const [chapter, name] = id.split("/");
   await page.goto(`${root}chapters/${chapter}.html${query}#exercise-${name}`);
-  const box = page.locator(`#exercise-${name}`);
+  return exerciseOn(page, id);
+}
+
+export async function exerciseOn(page, id) {
+  const box = page.locator(`#exercise-${id.split("/")[1]}`);
   const [answer, field] = [box.locator("textarea"), box.locator(".prompt-line input")];
   await answer.waitFor();
   const sees = (selector, hasText) => box.locator(selector, { hasText }).first().waitFor();
@@ -61,13 +65,32 @@ async function solvesByKeyboard({ page }, { root, axe, sideways }) {
   await reader.sees(".ex-mark", "solved");
 }
 
-async function savesSeedsApart({ page }, { root }) {
-  const seeded = await opened(page, root, READ, "?seed=2027");
-  await seeded.sees(".brief", "wall_2027/color");
-  match(await seeded.answer.inputValue(), /^# Variant 2027\n/);
-  await seeded.answer.fill("leader\n");
-  ok(!(await (await opened(page, root, READ)).answer.inputValue()).includes("leader"));
-  equal(await (await opened(page, root, READ, "?seed=2027")).answer.inputValue(), "leader\n");
+async function fitsPhone({ page }, { root }) {
+  for (const id of ALL) {
+    const reader = await opened(page, root, id, "?seed=2027");
+    await reader.answer.fill(fileOf(id, "wrong.txt"));
+    await reader.check();
+    const cutOff = await reader.box.locator("pre, textarea").evaluateAll((all) => {
+      for (const each of all) each.closest("details")?.setAttribute("open", "");
+      return all
+        .filter((each) => each.scrollWidth > each.clientWidth)
+        .map((each) => each.outerHTML);
+    });
+    deepEqual(cutOff, []);
+  }
+}
+
+async function showsFurtherCase({ page }, { root }) {
+  const id = "locks/the-former-holder";
+  const reader = await opened(page, root, id);
+  await reader.answer.fill(fileOf(id, "wrong-8.txt"));
+  await reader.openPrompt();
+  await reader.check();
+  await reader.sees(".is-exercise", "Bob pauses");
+  equal(await reader.box.locator("select").inputValue(), "Bob's lease ends just before attempt 2");
+  await reader.box.locator(".prompt-line input").focus();
+  await reader.enter("etcdctl get office/page");
+  await reader.sees(".is-exercise", "Bob pauses");
 }
 
 /** Each seed takes another exercise. The first pass through them has right answers. */
@@ -94,7 +117,8 @@ export async function checkPromptExercises(tools) {
   const visit = visitor(tools);
   for (const [name, body, options] of [
     ["typed commands become the answer, and a failure opens its path", solvesByKeyboard, PHONE],
-    ["a seed changes the keys, and has its own saved answer", savesSeedsApart],
+    ["no brief, answer or result scrolls sideways on a phone", fitsPhone, PHONE],
+    ["the prompt shows and replays a case that only this answer has", showsFurtherCase],
     ["twenty seeds give the same runs and verdicts as under Node", agreesWithNode],
   ])
     await visit(`prompt exercises: ${name}`, (given) => body(given, tools), options);

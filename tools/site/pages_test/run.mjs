@@ -30,6 +30,7 @@ import { checkPlayer } from "./play.mjs";
 import { checkPrompt } from "./prompt.mjs";
 import { checkPromptExercises } from "./prompt_exercises.mjs";
 import { checkScenes, enlivened, unpictured } from "./scenes.mjs";
+import { checkSeeds } from "./seeds.mjs";
 import { checkSlides } from "./slides.mjs";
 import { checkTerms, checkTranslatedTerms } from "./terms.mjs";
 
@@ -590,6 +591,7 @@ const queue = [
   checkReading,
   () => checkPrompt({ check, axe, sideways, browser, root }),
   () => checkPromptExercises({ check, axe, sideways, browser, root }),
+  () => checkSeeds({ check, axe, sideways, browser, root }),
   () => checkFirstScreens({ check, browser, root }, chapters),
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,

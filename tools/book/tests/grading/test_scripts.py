@@ -139,6 +139,22 @@ def test_a_checker_that_cannot_start_gives_no_mark(
         grading.grade([model.find(READ, SCRIPTS)])
 
 
+@pytest.mark.parametrize(
+    ("text", "query"),
+    [
+        (f"hints = 0\n{COURSE}", "?seed=2027&hints=0#"),
+        (f"{COURSE}hints = 3\n", "?seed=2027&hints=2&hints-two-timeouts=3#"),
+        (COURSE.replace("seed = 2027\n", ""), "?seed=0&hints=2#"),
+    ],
+)
+def test_every_link_has_the_seed_and_all_numbers_of_hints(
+    tmp_path: Path, text: str, query: str
+) -> None:
+    workspace.write(tmp_path, {"course.toml": text})
+    loaded = course.load(tmp_path / "course.toml", {})
+    assert all(query in handout.address(item.exercise, loaded) for item in loaded.items)
+
+
 def test_a_handout_links_the_seed_and_checks_without_the_book(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
@@ -148,7 +164,7 @@ def test_a_handout_links_the_seed_and_checks_without_the_book(
     for item in loaded.items:
         kit.write(item.exercise, folder / item.exercise.id)
     handout.write_texts(loaded, folder)
-    link = "<https://example.org/raft/chapters/v3-api.html?seed=2027#exercise-two-timeouts>"
+    link = "<https://example.org/raft/chapters/v3-api.html?seed=2027&hints=2#exercise-two-timeouts>"
     assert link in (folder / "README.md").read_text()
     assert not list(handout.leaks(loaded, handout.texts_in(folder)))
 

@@ -89,7 +89,7 @@ class Exercises(exercises.Exercises):
     def editor(self, exercise):
         if not exercise.task:
             return []
-        address = handout.address(exercise)
+        address = handout.address(exercise, course())
         if origin.site():
             return [self.say(f"`Solve this exercise at the prompt <{address}>`__.")]
         return [self.say(f"To solve this exercise at the prompt, open ``{address}`` on the site.")]

@@ -11,6 +11,9 @@
 // prefix. `false` in `finished` means that the reader has removed the mark. Exercises have their
 // own key, which play/js/exercises/marks.js writes and this script only reads.
 //
+// The key "raft-step-by-step.course" has the query of the last link of a course with a seed, such
+// as "seed=2027&hints=2&hints-two-timeouts=1". tools/book/grading/handout.py writes those links.
+//
 // This script runs before the first paint. Tested by pages_test/guide.mjs.
 //
 // The keys are separate so that forgetting the progress cannot delete an answer. The HTML always
@@ -21,6 +24,8 @@
   const FORMAT = 1;
   const READING = "raft-step-by-step.reading";
   const EXERCISES = "raft-step-by-step";
+  const COURSE = "raft-step-by-step.course";
+  const COURSE_PARAMETER = /^(seed|hints(-.+)?)$/;
   const listeners = [];
 
   const object = (value) => (value?.constructor === Object ? value : {});
@@ -90,10 +95,47 @@
     notify();
   }
 
-  /** Returns the IDs of the solved exercises. */
+  /** Returns the course of a query as {seed, query}, or undefined if it has no valid seed. */
+  function courseIn(search) {
+    const all = [...new URLSearchParams(search ?? "")];
+    const query = new URLSearchParams(all.filter(([name]) => COURSE_PARAMETER.test(name)));
+    const seed = query.get("seed");
+    return /^\d{1,15}$/.test(seed) ? { seed: Number(seed), query } : undefined;
+  }
+
+  const storedCourse = () => courseIn(attempt(() => localStorage.getItem(COURSE)));
+
+  /** The seed 0 belongs to a course that uses the public exercises, and removes the stored seed. */
+  function storeCourse({ seed, query }) {
+    attempt(() => (seed ? localStorage.setItem(COURSE, query) : localStorage.removeItem(COURSE)));
+  }
+
+  /** Loads the page again without a course in its address, so that the stored course applies. */
+  function reloadWithStoredCourse(anchor) {
+    const address = new URL(location.href);
+    for (const name of [...address.searchParams.keys()])
+      if (COURSE_PARAMETER.test(name)) address.searchParams.delete(name);
+    address.hash = anchor;
+    history.replaceState(null, "", address);
+    location.reload();
+  }
+
+  // Reloading an old tab, or going back to it, must not replace the seed of a newer link.
+  const linked = courseIn(location.search);
+  const isReturn = performance.getEntriesByType("navigation")[0]?.type !== "navigate";
+  if (linked && !(isReturn && storedCourse())) storeCourse(linked);
+  const course = {
+    shown: linked ?? storedCourse(),
+    stored: storedCourse,
+    leave: () => storeCourse({ seed: 0 }),
+    reload: reloadWithStoredCourse,
+  };
+
+  /** Returns the IDs of the solved exercises, including those solved with the page's seed. */
   function solved() {
     const entries = Object.entries(object(stored(EXERCISES).exercises));
-    return new Set(entries.filter(([, entry]) => entry?.state === "passed").map(([id]) => id));
+    const ids = entries.filter(([, entry]) => entry?.state === "passed").map(([id]) => id);
+    return new Set(ids.map((id) => id.replace(`seed-${course.shown?.seed}/`, "")));
   }
 
   /** Calls the listener now, and after every change in this tab or another. */
@@ -118,5 +160,5 @@
   classList.toggle("has-progress", read().position.page !== "");
   addEventListener("storage", notify);
   addEventListener("pageshow", notify); // the Back button restores a page without running scripts
-  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify, attempt };
+  globalThis.BOOK_PROGRESS = { read, update, forget, solved, watch, notify, attempt, course };
 })();
