@@ -1,7 +1,5 @@
 """SHA-256 digests of texts and files, used as cache keys and to detect changes."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A disk cache for expensive results. Entries are JSON files in build/weave/, keyed by input."""
 
-from __future__ import annotations
-
 import json
 import os
 import time

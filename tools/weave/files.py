@@ -1,7 +1,5 @@
 """File helpers: atomic writes, temporary directories, and the location of the generated pages."""
 
-from __future__ import annotations
-
 import os
 import re
 import tempfile

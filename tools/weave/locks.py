@@ -1,7 +1,5 @@
 """File locks, for mutual exclusion between concurrent commands."""
 
-from __future__ import annotations
-
 import fcntl
 import threading
 from collections.abc import Iterator

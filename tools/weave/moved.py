@@ -1,7 +1,5 @@
 """Reads tools/package/moved.toml: the files and C++ names that have moved since their release."""
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import dataclass, field
 from functools import cache

@@ -1,7 +1,5 @@
 """Reads the tree of running processes from Linux's /proc."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
 

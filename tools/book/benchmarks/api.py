@@ -1,8 +1,6 @@
 """Benchmarks three-member clusters of etcd, raftetcd and raftkv in turn, with the same clients on
 the same machine."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """CPU time and log entries of raftetcd's puts, reads and logins, with each kind of token."""
 
-from __future__ import annotations
-
 import tempfile
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

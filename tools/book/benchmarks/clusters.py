@@ -1,7 +1,5 @@
 """Temporary clusters of three members: plain, with TLS and authentication, or with a delay."""
 
-from __future__ import annotations
-
 import signal
 import ssl
 import tempfile

@@ -1,7 +1,5 @@
 """`./book bench`: builds and runs the benchmarks, and saves their tables for the pages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Measures the time and memory needed to write a gigabyte of keys to a database file."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

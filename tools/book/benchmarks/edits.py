@@ -1,7 +1,5 @@
 """`./book bench edits`: measures the time from an edit to its result in each tutorial step."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

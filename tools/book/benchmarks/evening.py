@@ -1,7 +1,5 @@
 """`./book bench evening`: measures the inefficiencies of the tutorial's finished Raft."""
 
-from __future__ import annotations
-
 from book.common import process
 from book.common.refusal import Refusal
 from book.exercises import step_programs, steps

@@ -1,7 +1,5 @@
 """The servers that are compared with each other, and the load generator that uses etcd's client."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Compares our microbenchmarks with Go's, if Go is installed, and with a raw futex."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Each round runs all of our benchmarks and then all of Go's, so that both see the
 minimum over the rounds is reported, because other load can only slow a benchmark down. Both wall
 time and the process's CPU time are reported; wall time beyond the CPU time is spent waiting."""
 
-from __future__ import annotations
-
 import json
 import os
 import platform

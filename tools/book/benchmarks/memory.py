@@ -1,8 +1,6 @@
 """How much memory one raftetcd needs for stores of several shapes, and whether the formula of the
 manual covers them."""
 
-from __future__ import annotations
-
 import tempfile
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Where the time of a put goes: the members' counters under growing load, and CPU profiles."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Turns the saved results of `./book bench profile` into the recordings of two figures."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Mapping, Sequence

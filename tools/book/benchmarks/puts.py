@@ -1,7 +1,5 @@
 """Throughput, CPU time and latency of puts and linearizable reads: raftetcd beside etcd."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 import time

@@ -1,7 +1,5 @@
 """The time of raftcheck's default test, for a correct node in C++ and for one in Python."""
 
-from __future__ import annotations
-
 import json
 import platform
 import resource

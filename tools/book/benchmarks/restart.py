@@ -1,7 +1,5 @@
 """What the restart of a member costs: with a gigabyte of data, and while a peer hangs."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -1,7 +1,5 @@
 """Compares servers in alternating rounds: their order, the statistics, and the tables' layout."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 from math import comb

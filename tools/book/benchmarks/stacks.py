@@ -5,8 +5,6 @@ and then the number of samples. Our stacks begin with the member's role and the 
 only the book's own functions, and end with the system call or library that was running, if any.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """How long small requests wait while one large request runs, with a million keys in the store."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import time

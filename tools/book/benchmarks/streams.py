@@ -1,8 +1,6 @@
 """Benchmarks watchers and leases on three members of etcd and of raftetcd, with the same
 clients."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

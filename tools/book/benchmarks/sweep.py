@@ -1,7 +1,5 @@
 """Measures puts at several numbers of clients, with counters that show where the members wait."""
 
-from __future__ import annotations
-
 import re
 import resource
 from collections.abc import Sequence

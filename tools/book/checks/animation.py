@@ -1,7 +1,5 @@
 """Checks of the pages that play a learner's own node: raftcheck's page, and the tutorial's."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

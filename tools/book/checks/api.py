@@ -1,7 +1,5 @@
 """Checks that compare raftetcd with real etcd releases, run client libraries, and inject faults."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from book.checks import code, configuration

@@ -1,7 +1,5 @@
 """The check `arm64`: the pure modules, raftcheck and handouts, cross-compiled and emulated."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

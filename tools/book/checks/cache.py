@@ -7,8 +7,6 @@ stage's generated tree, whatever else changed in the sources.
 Results are stored in the clone. A clone without uncommitted changes also stores them in the user's
 cache, where other clones find them."""
 
-from __future__ import annotations
-
 import inspect
 import json
 import time

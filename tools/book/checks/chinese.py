@@ -2,8 +2,6 @@
 
 Outdated translations are allowed, because the pages mark them. Only errors fail the checks."""
 
-from __future__ import annotations
-
 import os
 import shutil
 

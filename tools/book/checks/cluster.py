@@ -1,7 +1,5 @@
 """Checks of real members: faults while clients write, upgrades, and a witness among etcds."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import product

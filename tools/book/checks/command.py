@@ -1,7 +1,5 @@
 """`./book test`: validates the options, selects the checks, installs their packages, runs them."""
 
-from __future__ import annotations
-
 import os
 import time
 from collections.abc import Sequence

@@ -1,8 +1,6 @@
 """The check `complete-site` runs the command that builds the published site, in both languages.
 The check `published` examines the site that is about to be deployed."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

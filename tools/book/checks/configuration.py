@@ -1,7 +1,5 @@
 """The check `configuration`: a real raftetcd with configuration files, JSON logs and each flag."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

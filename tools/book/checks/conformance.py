@@ -3,8 +3,6 @@
 The core runs a fixed set of generated interaction tests, and also etcd's own interaction tests,
 whose results the manual reports."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken

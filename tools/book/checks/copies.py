@@ -1,7 +1,5 @@
 """A copy of the book's sources, for checks that change them."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -2,8 +2,6 @@
 
 Costs order the checks of a run and balance the shards of `--all`. They never select a check."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Mapping
 from pathlib import Path

@@ -3,8 +3,6 @@
 Sizes need a browser, so tools/site/pages_test/slides.mjs measures them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Registers the checks of stages, exercises and pages. `--quick` considers all of them."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 from itertools import pairwise

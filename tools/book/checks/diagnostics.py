@@ -4,8 +4,6 @@ Each probe is compiled with the command of a real module, so the check fails if 
 if an annotation stops having an effect.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import tempfile

@@ -1,7 +1,5 @@
 """Checks that send generated requests to a cluster of etcd and raftetcd."""
 
-from __future__ import annotations
-
 from book.checks import code
 from book.checks.outcome import Context, Outcome
 from book.common.refusal import Refusal

@@ -1,7 +1,5 @@
 """Prints the progress of `./book test`, and its summary."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 import time

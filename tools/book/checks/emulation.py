@@ -4,8 +4,6 @@ Nothing is registered with the kernel. Where another program must start an arm64
 script that calls qemu takes the arm64 program's place.
 """
 
-from __future__ import annotations
-
 import os
 import platform
 import shlex

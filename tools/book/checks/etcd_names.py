@@ -4,8 +4,6 @@ With --only, Go and etcd's source, every fact is verified. Otherwise the check c
 with the committed list of verified facts, so a new or changed fact fails on every machine.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,8 +1,6 @@
 """Runs the procedures of the page "Recovering etcd" on stock etcd, for the checks `etcd-stack` and
 `etcd-recovery`."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

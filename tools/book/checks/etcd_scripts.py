@@ -1,8 +1,6 @@
 """Finds etcd's own test scripts for the C++ tests. tools/package/etcd_scripts.cmake does the same
 for CTest."""
 
-from __future__ import annotations
-
 import os
 
 from book.common.paths import peer_scenarios

@@ -5,8 +5,6 @@ It also runs the chapters' `terminal` blocks that reproduce a symptom on stock e
 procedures of "Recovering etcd".
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,7 +1,5 @@
 """The checks of "Raft in an evening" that compile its steps and run raftcheck on them."""
 
-from __future__ import annotations
-
 import json
 import re
 import tempfile

@@ -1,7 +1,5 @@
 """Checks the tutorial's probes with the slips and the designs of exercises/evening/rules.toml."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 import tomllib

@@ -1,8 +1,6 @@
 """Checks the exam's scenarios: the core's output must match the files, and must not depend on the
 node IDs or entry indexes. The answer key is therefore correct for every seed."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, of_errors

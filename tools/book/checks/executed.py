@@ -7,8 +7,6 @@ It does not notice a test that has started or stopped calling a function. After 
 delete the chapter's entry before the rewrite, or write `{}` into the file to measure all chapters.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tempfile

@@ -1,7 +1,5 @@
 """Checks of the exercises: their acceptance, one chapter at a time, and their edits to the code."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome, broken, combined, of_errors
 from book.common.refusal import Refusal
 from book.exercises import acceptance, judge, model, solutions, steps, workspace

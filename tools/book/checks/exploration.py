@@ -3,8 +3,6 @@ exploration add no instructions to a normal build.
 
 Tests of a node's whole event loop have too many interleavings to finish; the table marks them."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome
 from book.lab.exploration import runs, seam
 

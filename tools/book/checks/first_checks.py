@@ -1,7 +1,5 @@
 """Checks solutions in the small tree that `./book check` builds for a reader."""
 
-from __future__ import annotations
-
 import shutil
 
 from book.checks.outcome import Context, Outcome, of_errors

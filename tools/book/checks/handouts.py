@@ -5,8 +5,6 @@ sheet. It searches every source that an exercise's given/ can contain. It builds
 once, with all answers withheld, and adds to each page the code that a sheet does not withhold.
 """
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Measures the share of CPU time that the machine spends idle."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

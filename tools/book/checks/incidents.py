@@ -1,7 +1,5 @@
 """Checks that the logs in the incident lab's scenarios match the core's actual output."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common import process
 from book.common.paths import in_repository

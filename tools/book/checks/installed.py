@@ -1,8 +1,6 @@
 """Tests the packages and the installed libraries on this machine. `./book package --try` runs the
 same tests on a minimal Debian."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from collections.abc import Callable

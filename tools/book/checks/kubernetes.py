@@ -1,8 +1,6 @@
 """Checks raftetcd as the store of Kubernetes: with kubeadm's flags, and with a real control
 plane."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

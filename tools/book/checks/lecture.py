@@ -1,7 +1,5 @@
 """The check `tutorial-lecture`: the lecture's recorded runs are what the tutorial's code does."""
 
-from __future__ import annotations
-
 import tempfile
 import tomllib
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs the tests of chapters' packs with the page's scripts, under Node."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

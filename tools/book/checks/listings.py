@@ -5,8 +5,6 @@ no test may reach the time limit: use `base::LoopLimit` in a loop that a bug cou
 CI checks two chapters, and `--only listings` checks all.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -4,8 +4,6 @@ It runs in a copy of the sources, because it edits a chapter. The log has the ti
 times are not asserted, because other checks share the processors.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Checks of clusters in which etcd and raftetcd are members at the same time."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import partial
 

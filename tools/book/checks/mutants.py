@@ -1,7 +1,5 @@
 """The check `mutants`: mutation testing works from end to end, on a few mutants of one module."""
 
-from __future__ import annotations
-
 import tempfile
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import replace

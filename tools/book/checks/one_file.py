@@ -1,7 +1,5 @@
 """`./book test --file`: compiles and runs one file of C++ tests, for a short edit cycle."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

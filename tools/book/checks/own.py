@@ -1,7 +1,5 @@
 """The check `own`: a `./book own` tree can be advanced from the first stage to the last."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Callable, Sequence

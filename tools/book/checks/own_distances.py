@@ -1,7 +1,5 @@
 """The check `own-distances`: computes the table of docs/a-tree-of-your-own.rst, and compares it."""
 
-from __future__ import annotations
-
 import math
 import re
 from functools import cache

@@ -1,7 +1,5 @@
 """The checks of `./book own run`, which repeat the experiments of docs/a-tree-of-your-own.rst."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tempfile

@@ -1,8 +1,6 @@
 """The check `paper`: makes one chapter's PDF and EPUB, and verifies them with independent tools.
 Poppler extracts the PDF's text and positions, and epubcheck validates the EPUB."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Divides checks into groups of similar cost: the shards of `--all`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 
 from book.checks.outcome import Check

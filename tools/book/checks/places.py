@@ -1,7 +1,5 @@
 """Files and folders that several checks depend on."""
 
-from __future__ import annotations
-
 TREE = (
     *("code", "chapters/story.toml", "diagrams/CMakeLists.txt", "diagrams/scene_main.cpp"),
     *("diagrams/scenes", "diagrams/figures", "diagrams/scenarios", "diagrams/orders"),

@@ -1,7 +1,5 @@
 """The check `porcupine`: our linearizability checker and Porcupine give the same results."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Sequence
 from pathlib import Path

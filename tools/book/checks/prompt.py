@@ -1,7 +1,5 @@
 """The check `prompt`: builds the server for the pages, and runs the tests of tools/site/prompt."""
 
-from __future__ import annotations
-
 import json
 
 from book.checks import player

@@ -1,7 +1,5 @@
 """Compares the pages' prompt with the real etcdctl, and with the sessions that the pages show."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Iterator

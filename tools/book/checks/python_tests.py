@@ -1,7 +1,5 @@
 """The checks that run the tools' own tests with pytest."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import dataclass
 from pathlib import Path

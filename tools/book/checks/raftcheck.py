@@ -1,8 +1,6 @@
 """The checks of raftcheck: its unit tests, its behaviour as a program, its starters and its
 parsers."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The check `raftcheck-adapters`: raftcheck finds no violation in our RawNode or etcd-io/raft."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.checks.outcome import Context, Outcome, broken

@@ -2,8 +2,6 @@
 compiling them. ccache caches the diagnostics, as it does object files, so a source that a build has
 compiled costs only a cache lookup."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -4,8 +4,6 @@ Run as a program, this module adds the addresses of a built site to that file:
 see docs/contributing/publishing.rst.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import textwrap

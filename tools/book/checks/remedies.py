@@ -1,7 +1,5 @@
 """The check `remedies`: following the advice in error messages and the manual recovers the data."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Mapping
 from contextlib import closing

@@ -5,8 +5,6 @@ those files to the code. It does the same for the interactive figures in diagram
 It also fails if a node's card in the animated cluster contradicts a line of the scene.
 """
 
-from __future__ import annotations
-
 from itertools import zip_longest
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Chooses the checks of a run. Each depth is a fixed list, which the registry defines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,8 +1,6 @@
 """The check `simulation`: thousands of simulated clusters keep Raft's guarantees under faults, and
 every rare situation that the simulator tracks occurs at least once."""
 
-from __future__ import annotations
-
 from book.checks import code
 from book.checks.outcome import Context, Outcome
 from book.lab.simulation import runs

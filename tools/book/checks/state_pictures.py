@@ -4,8 +4,6 @@ The check compares digests and runs Graphviz only with `--rewrite`. Even then it
 alone, so that another Graphviz version or other fonts cause no changes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The checks of a chapter's story: `story-SLUG` and `repairs-SLUG`."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from book.checks import code, scenes

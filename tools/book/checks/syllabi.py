@@ -1,7 +1,5 @@
 """The check `syllabi`: each syllabus assigns a chapter's prerequisites before the chapter."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.refusal import Refusal
 from book.teaching import syllabus

@@ -4,8 +4,6 @@ A stage that is requested alone with an empty cache is read as a whole tree, so 
 that the index does not depend on which stage is requested first.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

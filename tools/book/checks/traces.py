@@ -3,8 +3,6 @@
 The check also compares the recording of the chapter's figure with TLC's output, which `./book
 traces --bugs --save` updates. A crash or a timeout of TLC is a failure."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome, broken
 from book.common.refusal import Refusal
 from book.lab.traces import bugs, downloads, figure, programs, tlc

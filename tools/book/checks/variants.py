@@ -1,7 +1,5 @@
 """Builds and runs the exercises that `variants = 2` in a course.toml generates."""
 
-from __future__ import annotations
-
 from book.checks.outcome import Context, Outcome, of_errors
 from book.exercises import judge, model, solutions, workspace
 from book.exercises.model import Exercise

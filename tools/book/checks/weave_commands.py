@@ -1,7 +1,5 @@
 """The checks that run weave's commands: lint, tree equality, excerpt coverage and page outputs."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

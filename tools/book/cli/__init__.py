@@ -1,7 +1,5 @@
 """The command line of `./book`. Each module defines the commands of one section of the help."""
 
-from __future__ import annotations
-
 import os
 import sys
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The Typer application, with which every command is registered."""
 
-from __future__ import annotations
-
 from functools import partial
 from typing import Any
 

@@ -1,7 +1,5 @@
 """The commands that build, serve and test the book."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

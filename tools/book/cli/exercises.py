@@ -1,7 +1,5 @@
 """The commands for solving and checking exercises."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

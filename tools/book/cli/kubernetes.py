@@ -1,7 +1,5 @@
 """The commands that run a Kubernetes control plane on three raftetcd members."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

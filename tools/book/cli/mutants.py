@@ -1,7 +1,5 @@
 """The command for mutation testing."""
 
-from __future__ import annotations
-
 import typer
 
 from book.cli.node import command

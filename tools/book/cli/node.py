@@ -1,7 +1,5 @@
 """The commands that run the node, benchmark it and test it under faults."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

@@ -1,7 +1,5 @@
 """The `./book own` commands, with which readers implement the node in their own source tree."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

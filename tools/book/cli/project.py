@@ -1,7 +1,5 @@
 """The student's commands for the project "Design your own Raft"."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

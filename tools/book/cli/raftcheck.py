@@ -1,7 +1,5 @@
 """The command that tests a Raft of the reader's own design."""
 
-from __future__ import annotations
-
 import typer
 
 from book.cli.exercises import command

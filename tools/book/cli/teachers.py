@@ -1,7 +1,5 @@
 """The commands for teachers: handouts, grading, exams and quizzes."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import typer

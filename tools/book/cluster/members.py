@@ -1,7 +1,5 @@
 """Configures, starts and stops raftkv and raftetcd processes on this machine."""
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """Describes what has gone wrong in a watched cluster, for its page and for the terminal."""
 
-from __future__ import annotations
-
 import signal
 from contextlib import suppress
 from dataclasses import dataclass

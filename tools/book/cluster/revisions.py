@@ -1,7 +1,5 @@
 """Reads a raftetcd cluster's newest keys, leases and watchers for the page of `./book cluster`."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode

@@ -1,8 +1,6 @@
 """`./book cluster`: runs a cluster, and serves a page that shows its leader and messages and has
 buttons to kill and restart members."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

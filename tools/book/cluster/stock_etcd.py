@@ -1,7 +1,5 @@
 """Obtains the system's or Debian's etcd, and configures members with the flags that etcd needs."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Polls the members for their status and events, and merges the events into one trace in the format
 of the book's diagrams."""
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

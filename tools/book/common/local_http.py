@@ -1,8 +1,6 @@
 """Keeps requests to the book's own servers away from the user's proxy, which cannot reach the ports
 of this machine. Downloads still use the proxy."""
 
-from __future__ import annotations
-
 import urllib.request
 from collections.abc import Mapping, MutableMapping, Sequence
 

@@ -5,8 +5,6 @@ programs, because thread stacks, mapped files, sanitizers and emulators reserve 
 use. Handouts include this file.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 

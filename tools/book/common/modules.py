@@ -1,8 +1,6 @@
 """Finds and hashes the inputs of a Python module: its source, its transitive imports, and the data
 files that those sources name."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from functools import cache
 from pathlib import Path

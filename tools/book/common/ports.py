@@ -1,7 +1,5 @@
 """Chooses a server's port: the requested port, or else the first free port from the default on."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import suppress
 

@@ -1,7 +1,5 @@
 """The exception for errors that the user can fix."""
 
-from __future__ import annotations
-
 
 class Refusal(Exception):
     """An error that is printed as one line, without a stack trace. `remedy` says how to fix it."""

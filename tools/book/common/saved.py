@@ -1,7 +1,5 @@
 """Reads text files in the encodings that editors and spreadsheets use."""
 
-from __future__ import annotations
-
 import codecs
 import re
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Lists and hashes the source files of the book."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads and writes CSV files for spreadsheet programs."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

@@ -1,7 +1,5 @@
 """Formats tables, either as aligned plain text or as Rich tables for a terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from rich.table import Table

@@ -1,7 +1,5 @@
 """Writes compile_commands.json, from which clangd and other editors learn the compiler's flags."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from pathlib import Path

@@ -5,8 +5,6 @@ Both compilers use `x.hpp.gch` instead of `x.hpp`. If the flags differ, GCC fall
 and clang fails. Precompiled headers hide missing includes, so the check `optimised` compiles the
 modules without them."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -4,8 +4,6 @@ code/CMakeLists.txt links every target with all lower modules, so building one p
 modules that it never uses. switches.cmake reads the table written here and drops those modules.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterable

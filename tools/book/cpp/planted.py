@@ -1,8 +1,6 @@
 """Injects numbered bugs into a source tree. An environment variable selects one at run time, so a
 single compilation covers all bugs."""
 
-from __future__ import annotations
-
 import tomllib
 from collections import defaultdict
 from dataclasses import dataclass

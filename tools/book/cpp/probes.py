@@ -3,8 +3,6 @@
 tools/site/prompt/README.md describes the table. Tested by tools/book/tests/cpp/test_probes.py.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterable, Mapping

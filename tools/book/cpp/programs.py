@@ -1,7 +1,5 @@
 """Builds a single program of a source tree."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common.refusal import Refusal

@@ -4,8 +4,6 @@
 `t/` therefore configures it through this module.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

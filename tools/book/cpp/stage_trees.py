@@ -1,7 +1,5 @@
 """Writes the source trees of the stages, without stage guards, to build/stages."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common import terminal

@@ -1,7 +1,5 @@
 """Downloads etcd's two repositories at the pinned commits, once for all clones of a user."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

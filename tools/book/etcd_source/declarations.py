@@ -1,7 +1,5 @@
 """Finds the files of etcd that declare the functions and messages named in the chapters."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

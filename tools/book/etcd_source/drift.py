@@ -1,7 +1,5 @@
 """Follows lines of etcd from one commit to another, with the help of `git diff`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from difflib import SequenceMatcher

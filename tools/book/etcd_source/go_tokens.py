@@ -4,8 +4,6 @@ etcd 3.7 changed its protobuf library, which turned `m.Term` into `m.GetTerm()`,
 `Term: new(t)`, and `pb.Message` into `*pb.Message`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -4,8 +4,6 @@ Each comparison returns a cell of that file. A wrong verdict misleads more than 
 the cell is empty in case of doubt. Tested by tools/book/tests/checks/test_etcd_releases.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -8,8 +8,6 @@ A deleted range has `gone:N` as its digest. N counts the references that have mo
 lines, and the row cannot be accepted while the range has more references than that.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path

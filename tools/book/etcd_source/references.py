@@ -4,8 +4,6 @@ The search is textual, because renumbering needs exact positions, in catalogues 
 Only the markup for the pinned releases matches, so a link to another release is never renumbered.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

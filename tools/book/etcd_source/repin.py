@@ -1,7 +1,5 @@
 """`./book repin`: moves the book to other commits of etcd. See docs/contributing/new-etcd.rst."""
 
-from __future__ import annotations
-
 import difflib
 from collections import Counter, defaultdict
 from collections.abc import Mapping, Sequence

@@ -4,8 +4,6 @@ Go's own parser finds the functions and their calls. Calls are matched by name, 
 information, so a call through an interface counts as a call of every method with that name.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -4,8 +4,6 @@ The search is textual, so that the report needs no Go: gofmt starts a function w
 it with a brace, both in the first column.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path

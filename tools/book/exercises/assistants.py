@@ -1,7 +1,5 @@
 """Writes the instructions that limit how far an AI assistant helps with a learner's folder."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 NAME = "AGENTS.md"  # the file from which AI assistants read their instructions

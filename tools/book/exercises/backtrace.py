@@ -1,7 +1,5 @@
 """A small library, preloaded into a reader's program, that prints a backtrace after a crash."""
 
-from __future__ import annotations
-
 from functools import cache
 from pathlib import Path
 

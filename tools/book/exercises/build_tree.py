@@ -1,7 +1,5 @@
 """The tree that an exercise's programs are built in."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import contextmanager

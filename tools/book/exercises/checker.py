@@ -1,8 +1,6 @@
 """Runs the pages' JavaScript checker under Node.js. tools/judge/terminal/judge.mjs documents the
 protocol. Handouts include this file, so it must not depend on the book's sources."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from dataclasses import dataclass, field

@@ -1,8 +1,6 @@
 """Starts a failing test in gdb for `./book check --gdb`. For `--for-editor`, prepares the test for
 the debugger that .vscode/launch.json configures."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from pathlib import Path

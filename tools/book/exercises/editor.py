@@ -3,8 +3,6 @@
 clangd finds that file by itself. Other editors can be configured to use it.
 """
 
-from __future__ import annotations
-
 from book.cpp import compile_commands
 from book.cpp.stage_trees import stage_tree
 from book.exercises import workspace

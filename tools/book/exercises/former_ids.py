@@ -1,8 +1,6 @@
 """The IDs that exercises had in earlier releases. Readers' notes, links and folders still use
 them."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from functools import cache

@@ -1,7 +1,5 @@
 """Formats grades for GitHub Actions: a summary table for the run, and annotations on the files."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from book.exercises import model, workspace

@@ -1,7 +1,5 @@
 """The grade of one exercise, and the formatting of points."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import NamedTuple
 

@@ -1,7 +1,5 @@
 """Chooses the headers that the page's editor shows beside an exercise, as read-only tabs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 

@@ -1,7 +1,5 @@
 """Finds the files in a teacher's folder of hidden tests that no exercise would use."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common import saved

@@ -4,8 +4,6 @@ tools/package/moved.toml lists the moves. Only a file's path and the paths in it
 change. tools/site/play/js/exercises/migration.js does the same for answers in a browser.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

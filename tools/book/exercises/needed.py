@@ -4,8 +4,6 @@ A program needs the sources that implement the headers it includes, and then the
 implement the headers which those include.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

@@ -5,8 +5,6 @@ lists of checksums, which only `join` changes.
 Several commands may run at once, so the file is changed under a lock and replaced atomically.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable

@@ -4,8 +4,6 @@ A released test.cpp only grows at its end, so cutting it gives the file of an ea
 Tested by tests/exercises/test_released_tests.py.
 """
 
-from __future__ import annotations
-
 import re
 from typing import NamedTuple
 

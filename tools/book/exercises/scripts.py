@@ -1,8 +1,6 @@
 """Compose exercises whose answer is a script for the etcdctl prompt. tools/site/prompt/README.md
 describes their checker, which needs the server as a WebAssembly module."""
 
-from __future__ import annotations
-
 import sys
 from functools import cache
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Returns the solution of an exercise, in the same files as the reader's answer."""
 
-from __future__ import annotations
-
 from book.common.paths import in_repository
 from book.common.refusal import Refusal
 from book.exercises import steps, workspace

@@ -1,8 +1,6 @@
 """Checks a step of the tutorial. Probes look for each rule that the pages state. raftcheck then
 runs random schedules against the reader's node, and saved schedules that cover rare situations."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,8 +1,6 @@
 """Runs the tutorial's probes, and reports a failed run in the terminal. The probes and the words
 are those of the page; tools/site/play/evening/terminal.mjs runs its scripts."""
 
-from __future__ import annotations
-
 import json
 import re
 import textwrap

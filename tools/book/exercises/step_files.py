@@ -1,8 +1,6 @@
 """Carries the reader's raft.cpp from one step of the tutorial to the next. The edits are made by
 tools/judge/carry.js."""
 
-from __future__ import annotations
-
 import json
 from contextlib import suppress
 from typing import Any

@@ -1,7 +1,5 @@
 """Compiles a raft.cpp of the tutorial, together with the glue in exercises/evening/glue."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Sequence
 from pathlib import Path

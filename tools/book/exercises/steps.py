@@ -5,8 +5,6 @@ previous step's solution followed by that section, without the bodies that the r
 tools/judge/steps.js makes the same changes to a reader's own file.
 """
 
-from __future__ import annotations
-
 import re
 from functools import cache
 from pathlib import Path

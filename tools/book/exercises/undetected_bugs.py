@@ -5,8 +5,6 @@ scenario.txt. The reader must find the bug by reading that output. This module c
 output is current, and that the stage's tests pass with the bug.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common import process

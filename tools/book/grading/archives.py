@@ -1,7 +1,5 @@
 """Unpacks a student's zip or tar file. Both formats get the same limits and path checks."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import lzma

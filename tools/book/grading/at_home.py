@@ -3,8 +3,6 @@
 kit.py writes the files that this module reads. The module imports nothing that needs the book's
 sources."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import platform

@@ -1,8 +1,6 @@
 """Compiles and runs one submitted answer in the sandbox. Each attempt uses a fresh copy of the
 prepared tree, so no submission can affect the next."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import time

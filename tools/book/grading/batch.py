@@ -1,8 +1,6 @@
 """`./book grade --submissions DIR`: grades all submissions in parallel, each in its own sandbox.
 Each result is saved at once, so an interrupted run can resume."""
 
-from __future__ import annotations
-
 import json
 import os
 import queue

@@ -7,8 +7,6 @@ identify the feedback. Moodle may hold feedback in two formats:
 2. The same text is between a line that names the mark and a line with a checksum.
 """
 
-from __future__ import annotations
-
 import re
 import zlib
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds every copy of a student's work, in all uploads and in the archives inside them."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,8 +1,6 @@
 """Reads course.toml, in which a teacher lists what is graded and what it is worth. A test checks
 that docs/teaching/grading.rst documents every key."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from datetime import datetime

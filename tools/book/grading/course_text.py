@@ -1,7 +1,5 @@
 """Reads course.toml as people type it: with pasted characters, and with `due` in any spelling."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Decides what earns partial credit in a seeded variant of an exercise, and explains the mark."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

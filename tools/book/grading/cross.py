@@ -4,8 +4,6 @@ clang needs only the target's C and C++ libraries, which `toolchain.sh cross` in
 of all other libraries are the same on both architectures, and students link with their own copies.
 """
 
-from __future__ import annotations
-
 import platform
 import shutil
 import tempfile

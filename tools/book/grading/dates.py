@@ -1,7 +1,5 @@
 """Parses dates and times as people type them, with python-dateutil, and rejects ambiguous ones."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from contextlib import suppress

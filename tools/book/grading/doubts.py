@@ -3,8 +3,6 @@ an answer, or fails an exercise that the upload shows as solved. A student contr
 its claims never change the points.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

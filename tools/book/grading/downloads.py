@@ -1,8 +1,6 @@
 """Recognizes the files that the Download button of an exercise saves, such as
 `bars-and-blanks.answer.txt`. tools/site/play/js/exercises/panel.js chooses their names."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ Gradescope unpacks the zip into /autograder/source, builds an image with setup.s
 run_autograder for each submission in a new copy of that image. Both scripts call `./book
 autograder`, which this module implements."""
 
-from __future__ import annotations
-
 import json
 import signal
 import zipfile

@@ -1,7 +1,5 @@
 """Reads a student's files for one exercise. The grader and the handouts share this file."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from pathlib import Path
 

@@ -4,8 +4,6 @@ exercises, and without their answers.
 The book's sources contain the answers, so the handout has the rest of the node as compiled objects.
 Only the files that a student edits are included as source."""
 
-from __future__ import annotations
-
 import difflib
 import html
 import json

@@ -1,7 +1,5 @@
 """Decides which pages a handout has, and which code those pages withhold."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """The error for a submission that cannot be graded as it is."""
 
-from __future__ import annotations
-
 from book.common.refusal import Refusal
 
 REFUSED = "refused: "  # the start of the feedback on an answer that was not run

@@ -3,8 +3,6 @@
 Beside each exercise, given/ has the grader's build tree without the sources, and the build
 commands. At the top, .judge/ has the grader's scripts, which at_home.py runs."""
 
-from __future__ import annotations
-
 import json
 import platform
 import re

@@ -1,8 +1,6 @@
 """Reports submissions whose number of late days is uncertain, and describes the late policy for
 students."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime, timedelta, tzinfo

@@ -8,8 +8,6 @@ which is compared here.
 
 The script starts once for every test, so it imports as little as possible."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,8 +1,6 @@
 """Reads the option `--mark NAME=POINTS`, with which a teacher releases a withheld mark, and reports
 a mark that hides newer work."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Computes the marks of one submission."""
 
-from __future__ import annotations
-
 import random
 import tempfile
 import time

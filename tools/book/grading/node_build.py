@@ -3,8 +3,6 @@
 Every start of a node gets a new sandbox, with an empty /tmp and a read-only view of the project.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

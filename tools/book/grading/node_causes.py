@@ -3,8 +3,6 @@
 No list of errors is complete, so a crash is withheld even if nothing here recognizes it.
 """
 
-from __future__ import annotations
-
 import re
 from pathlib import PurePath
 from statistics import mode

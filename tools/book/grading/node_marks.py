@@ -5,8 +5,6 @@ raftcheck runs outside the sandbox, and ignores the node's state reports while i
 node can therefore influence its mark only through its answers to clients and its stored records.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

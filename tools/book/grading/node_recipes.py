@@ -1,7 +1,5 @@
 """The commands that build and start each kind of project."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection
 from contextlib import suppress

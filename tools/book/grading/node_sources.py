@@ -1,7 +1,5 @@
 """Finds a student's Raft in the uploads, and reads it without generated and system files."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Finds the compilers and interpreters that a student's project can use in the sandbox."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from dataclasses import dataclass

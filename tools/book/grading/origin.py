@@ -1,7 +1,5 @@
 """Tells students where to get the teacher's version of the book."""
 
-from __future__ import annotations
-
 import os
 import re
 

@@ -1,7 +1,5 @@
 """Identifies students by the names of folders and by the cells of tables."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Iterable

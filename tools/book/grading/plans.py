@@ -1,7 +1,5 @@
 """`./book course NAME DIR`: turns a syllabus into course files for handing out and grading."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from itertools import count

@@ -4,8 +4,6 @@ recompiles only its own files and cannot find the solution.
 A teacher's hidden tests and mutants are first compiled with the solution, so that their errors are
 reported to the teacher."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The variant of a Predict exercise that is a C++ program, and the check of its recipe."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from itertools import combinations

@@ -4,8 +4,6 @@ The mark and the feedback change together or not at all. The row alone must show
 because the grader stores no history.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from decimal import ROUND_HALF_UP, Decimal

@@ -1,8 +1,6 @@
 """Collects the problems that a teacher must review, and decides which marks are withheld until
 then."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterable, Iterator, Mapping

@@ -1,8 +1,6 @@
 """The sandbox in which a submission is compiled and run. It uses bubblewrap where that works, and
 otherwise a separate user. If neither is available, the code runs unconfined after a warning."""
 
-from __future__ import annotations
-
 import os
 import resource
 import shutil

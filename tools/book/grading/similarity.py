@@ -1,7 +1,5 @@
 """Exports the submitted answers for plagiarism checkers such as JPlag and Moss."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import suppress

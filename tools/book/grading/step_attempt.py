@@ -4,8 +4,6 @@ The compiler and every node run in the sandbox. The probes and raftcheck run out
 cannot influence their verdict except through the protocol.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Finds the submissions: one folder or archive per student, laid out like practice/."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import unicodedata

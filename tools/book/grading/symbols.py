@@ -4,8 +4,6 @@ The tests and the submission run in one process, so code that can exit, open des
 functions could forge a result. An object may therefore have only harmless symbols, and those of the
 book's solution. Any other symbol is reported, and the program is not run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
@@ -58,7 +56,9 @@ def read(objects: Iterable[Path]) -> Symbols:
     files = sorted(objects)
     done = process.run(["nm", "--format=posix", *files], timeout=60, errors_too=False)
     if files and not done.ok:
-        raise Refusal(f"nm can't read the compiled code:\n{done.tail(3)}", "apt-get install binutils")
+        raise Refusal(
+            f"nm can't read the compiled code:\n{done.tail(3)}", "apt-get install binutils"
+        )
     found: dict[str, set[str]] = {}
     for words in (line.split() for line in done.output.splitlines() if files):
         if len(words) > 1:

@@ -1,7 +1,5 @@
 """The times at which submissions arrived, and how many days late they are."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Tested by tests/grading/test_unread.py.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Iterator

@@ -7,8 +7,6 @@ vary the exercises at the prompt. A Fill, a Hunt and a Kill have no variants: th
 first two is the book's own text.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

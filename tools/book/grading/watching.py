@@ -1,8 +1,6 @@
 """The resource limits of a student's program, and its launcher script. Handouts include this
 file."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import sys

@@ -1,8 +1,6 @@
 """The files of a handout for GitHub: a course.toml without secrets, a workflow that grades every
 push with this commit of the book, and an equivalent autograder for Classroom 50."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Fills in the grading worksheet of a Moodle assignment."""
 
-from __future__ import annotations
-
 import csv
 import io
 import re

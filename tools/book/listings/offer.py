@@ -16,8 +16,6 @@ the page can run, and "Run" on a command with such a test. The chapters in PLAYE
 test's `Cluster`, unless the test injects a message, steps a node directly, or runs very long.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

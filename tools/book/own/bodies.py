@@ -1,7 +1,5 @@
 """Finds the function bodies in C++ text, and decides which of them a stub can replace."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass

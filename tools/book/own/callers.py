@@ -1,7 +1,5 @@
 """Finds a caller of a function that the current stage's tests do not reach."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """`./book own run`: runs the reader's tree, as it is, as a cluster of three processes."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import threading

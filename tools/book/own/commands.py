@@ -1,7 +1,5 @@
 """The subcommands of `./book own`."""
 
-from __future__ import annotations
-
 import difflib
 import textwrap
 from collections.abc import Iterator

@@ -1,8 +1,6 @@
 """Runs a member whose code may be faulty: limits its log, memory and files, and ends it together
 with the command."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import subprocess

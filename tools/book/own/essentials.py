@@ -5,8 +5,6 @@ A name stands for all overloads, unless it is followed by the parameters, withou
 Teachers grade these functions, so the list must not follow the edits of a chapter.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.own.bodies import Function

@@ -3,8 +3,6 @@
 The search compares the function's string literals with those of the tests, and runs no test.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import cache

@@ -4,8 +4,6 @@ Failures are grouped by goal, a set of related tests such as "one node elects it
 listed in the order in which the book teaches them; see goals.py.
 """
 
-from __future__ import annotations
-
 import operator
 import re
 from collections.abc import Callable, Sequence

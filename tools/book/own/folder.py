@@ -1,8 +1,6 @@
 """The reader's tree on disk, and its state: the stage, the book's files at that stage, and what the
 reader has copied from the book."""
 
-from __future__ import annotations
-
 import gzip
 import json
 import math

@@ -4,8 +4,6 @@ A goal is a set of related tests, such as "one node elects itself". goals.toml l
 the order in which the book teaches them.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from dataclasses import dataclass

@@ -1,8 +1,6 @@
 """Checks State Machine Safety and Leader Completeness on the events of driver/events.hpp.
 Different members report the events, so they may be read in any order."""
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_right
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Compares texts without their white space, because a reader's editor may reformat every file."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from difflib import SequenceMatcher

@@ -5,8 +5,6 @@ merged by `git merge-file` with a one-word placeholder for each body. A function
 wrote therefore never conflicts with a function that the book adds next to it.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Finds the abort messages, log statements and other strings of a function."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

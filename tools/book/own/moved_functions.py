@@ -6,8 +6,6 @@ puts a placeholder at the new place. Afterwards, `Plan.fill` replaces each place
 reader's body, merged with the book's changes to the function.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field, replace

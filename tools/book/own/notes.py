@@ -1,7 +1,5 @@
 """The comment in a stub: where the function is specified, and what else the tests rely on."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 import tomllib

@@ -4,8 +4,6 @@ The chapters' excerpt directives name the functions that they show, so the links
 the chapters and follow every edit of them.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, replace
 from functools import cache

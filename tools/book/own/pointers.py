@@ -1,7 +1,5 @@
 """Says which of the reader's functions to look at after a failure, and where they are explained."""
 
-from __future__ import annotations
-
 import re
 
 from book.common.paths import shown

@@ -5,8 +5,6 @@ that the function was called, and can run the book's body instead of the reader'
 therefore serves all experiments. A probe adds no line, so messages keep the reader's line numbers.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ reader's files and that copy get the same changes. The merge then sees neither a
 renamed function, and keeps the reader's code in its new place.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from pathlib import PurePath

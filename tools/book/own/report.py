@@ -1,7 +1,5 @@
 """Prints the state of a reader's tree: test results, remaining stubs and merge conflicts."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections import Counter

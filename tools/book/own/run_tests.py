@@ -1,7 +1,5 @@
 """Builds the reader's tree, and runs the tests of its stage."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from fnmatch import fnmatchcase

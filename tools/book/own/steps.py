@@ -1,7 +1,5 @@
 """Creates a reader's tree, and updates it to the next stage or to a newer book."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from functools import partial

@@ -1,7 +1,5 @@
 """Replaces the body of each new function of a stage with a stub, and recognizes such stubs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from pathlib import Path

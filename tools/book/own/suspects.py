@@ -4,8 +4,6 @@ The test is repeated with the book's bodies in place of the reader's (see probes
 passes, bisection gives back to the reader every function with which the test still passes.
 """
 
-from __future__ import annotations
-
 import tempfile
 import time
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Resolves a name that the reader typed to functions in the reader's tree and in the book."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

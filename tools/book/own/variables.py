@@ -3,8 +3,6 @@
 The search uses patterns and no compiler, so callers must tolerate a missed declaration.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

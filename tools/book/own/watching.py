@@ -1,7 +1,5 @@
 """Follows the members of `./book own run`, for the page of `./book cluster`."""
 
-from __future__ import annotations
-
 import json
 import re
 import signal

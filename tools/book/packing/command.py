@@ -1,7 +1,5 @@
 """`./book package`."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

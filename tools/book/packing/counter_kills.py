@@ -5,8 +5,6 @@ plus the commands with an unknown outcome. A command that a killed process has n
 as unknown. Those commands would hide a duplicate elsewhere, so the test keeps two counts in the one
 value: a command adds AT_VICTIM if its process is about to be killed, and AT_SURVIVOR otherwise."""
 
-from __future__ import annotations
-
 import random
 import subprocess
 import threading

@@ -1,8 +1,6 @@
 """Tests each way to use the book's code without a checkout: the .deb, the tarball, FetchContent and
 find_package."""
 
-from __future__ import annotations
-
 import base64
 import itertools
 import json

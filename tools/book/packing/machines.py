@@ -1,7 +1,5 @@
 """The systems on which packages are tested: a folder of this machine, or a minimal Debian."""
 
-from __future__ import annotations
-
 import copy
 import os
 import shlex

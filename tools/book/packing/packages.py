@@ -1,7 +1,5 @@
 """Builds a .deb and a tarball with CPack. tools/package/install.cmake lists their contents."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Tests that programs written for the last release build with today's libraries."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import textwrap

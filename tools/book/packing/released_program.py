@@ -6,8 +6,6 @@ fails to compile or to link if a declaration is removed or renamed, or rejects i
 It also implements each interface. The calls are in functions that never run.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 import xml.etree.ElementTree as ET

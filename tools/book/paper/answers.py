@@ -1,8 +1,6 @@
 """Moves hints, answers, solutions and teachers' notes to the end of a volume, with links in both
 directions. Paper has no collapsible sections, and many e-readers cannot open them."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Renders HTML to a PDF or a screenshot with headless Chromium."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from html import escape

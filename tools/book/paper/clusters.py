@@ -1,8 +1,6 @@
 """Prints the scenes for beginners as the site shows them: a cluster and its numbered steps. The
 built page has only their message charts, because the browser runs the scenarios."""
 
-from __future__ import annotations
-
 import json
 
 from book.common import process, terminal

@@ -1,7 +1,5 @@
 """Implements `./book pdf` and `./book epub`."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Reads one language's built pages, and the book's title, parts and colours from them."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Writes a volume as EPUB 3, with one document for each piece and one file for each picture."""
 
-from __future__ import annotations
-
 import base64
 import re
 import uuid

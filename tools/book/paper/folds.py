@@ -1,7 +1,5 @@
 """Decides which of a page's folds are printed, and expands them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

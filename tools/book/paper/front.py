@@ -1,7 +1,5 @@
 """Builds a volume's front matter: the cover and the imprint page."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from book.paper import tree, words

@@ -1,8 +1,6 @@
 """Converts code listings to lines that wrap. Line numbers and diff markers, which the site draws
 with CSS, become text, so that they survive greyscale printing and e-readers that ignore styles."""
 
-from __future__ import annotations
-
 from collections.abc import Container, Iterable, Iterator
 from itertools import groupby
 

@@ -1,7 +1,5 @@
 """Extracts a page's content for print, without its interactive elements."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 from urllib.parse import unquote, urlsplit

@@ -1,8 +1,6 @@
 """Writes a volume as a PDF. Chromium cannot generate page references, so the volume is printed, the
 page numbers are read from the PDF and filled in, and the volume is printed again."""
 
-from __future__ import annotations
-
 import io
 import json
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Makes SVG pictures self-contained, by turning the rules of picture.css into attributes."""
 
-from __future__ import annotations
-
 import copy
 import re
 from typing import Any

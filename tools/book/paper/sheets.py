@@ -1,8 +1,6 @@
 """Builds a volume's style sheets. CSS variables are substituted, because many e-readers lack
 them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from pathlib import Path

@@ -3,8 +3,6 @@
 Volumes are made after the pages, so Sphinx cannot list them. Instead, the list replaces a
 placeholder in the built page docs/on-paper."""
 
-from __future__ import annotations
-
 import os
 import re
 from pathlib import Path

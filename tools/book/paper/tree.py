@@ -1,8 +1,6 @@
 """Helpers that parse, search, build and serialize HTML elements. lxml is imported lazily, because
 the command that installs it must be able to start without it."""
 
-from __future__ import annotations
-
 import copy
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Assembles a volume: the chapters of one part in one language, their answers and the glossary."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from pathlib import Path

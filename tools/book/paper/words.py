@@ -1,7 +1,5 @@
 """The strings of a volume that do not come from a page. `Edition.translate` translates them."""
 
-from __future__ import annotations
-
 from weave.pages.words import N_
 
 CONTENTS = N_("Contents")

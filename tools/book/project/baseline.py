@@ -1,7 +1,5 @@
 """The points of a tree in which nothing was written, and a student's share of the other points."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from dataclasses import dataclass

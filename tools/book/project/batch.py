@@ -3,8 +3,6 @@
 Each result is saved as soon as it is ready, so an interrupted run resumes where it stopped.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from contextlib import suppress

@@ -5,8 +5,6 @@ student code reaches the cache. Then the student's files are copied over the sta
 files are compiled in the sandbox. After that, nothing in the tree runs outside the sandbox.
 """
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

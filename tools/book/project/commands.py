@@ -1,7 +1,5 @@
 """`./book own mark`: grades one source tree, or replays one seed on it."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common import terminal

@@ -1,7 +1,5 @@
 """`./book project mark`: a student marks their own Raft as the teacher's grader does."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

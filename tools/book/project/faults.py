@@ -1,8 +1,6 @@
 """The fault injection tests that grade a node at each stage: the stage's randomized tests, or
 the simulator."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Reads the node's sources from a student's tree, which is a folder or a zip file. All other files
 are ignored."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from dataclasses import dataclass, field, replace

@@ -1,8 +1,6 @@
 """Computes the mark of a source tree. The student's and the teacher's commands both use this
 code."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

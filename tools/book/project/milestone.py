@@ -1,8 +1,6 @@
 """Defines what a tree is graded on: a stage, the tests that count, and the seeds for fault
 injection."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Formats a mark as text. A student's own run and the teacher's feedback use the same text."""
 
-from __future__ import annotations
-
 from book.common.tables import aligned
 from book.own import failures
 from book.own.failures import Failure

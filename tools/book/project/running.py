@@ -1,8 +1,6 @@
 """Runs a program that contains a student's code in the sandbox, and summarizes a failure in one
 line."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

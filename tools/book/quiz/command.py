@@ -1,7 +1,5 @@
 """`./book quiz`: exports the chapters' questions for Moodle."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.common import terminal

@@ -1,7 +1,5 @@
 """Formats questions in GIFT, the text format of Moodle's question bank."""
 
-from __future__ import annotations
-
 from book.quiz.question import Question
 
 ESCAPED = str.maketrans({letter: f"\\{letter}" for letter in "\\#=~{}:"} | {"\n": "\\n"})

@@ -1,8 +1,6 @@
 """Converts prediction exercises to quiz questions. Each blank's answer is what a real run
 printed."""
 
-from __future__ import annotations
-
 import itertools
 import re
 

@@ -1,7 +1,5 @@
 """The representation of a quiz question, and its formatting as HTML."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from html import escape

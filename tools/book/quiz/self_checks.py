@@ -1,7 +1,5 @@
 """Reads the self-check questions at the end of a chapter's page."""
 
-from __future__ import annotations
-
 from book.common.paths import ROOT
 from book.quiz.question import Question, paragraphs
 from weave.pages import rst

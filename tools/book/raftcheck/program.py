@@ -1,7 +1,5 @@
 """`./book raftcheck`: builds the program if it is out of date, and hands the process over to it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -4,8 +4,6 @@ tools/site/play/bugs.toml lists the bugs. All are injected into one copy of the 
 and selected by number, so the book's own code does not contain them. The build fails if a line that
 a bug patches no longer exists."""
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -3,8 +3,6 @@
 A card is a node's role, term, log and commit index in one frame (diagrams/scenes/cards.hpp).
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

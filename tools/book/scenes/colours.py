@@ -4,8 +4,6 @@ Light and dark are tuned separately. tools/site/ext/bookext/theme.py passes them
 States differ in lightness as well as in hue.
 """
 
-from __future__ import annotations
-
 PAGE_LIGHT = {
     "paper": "#fdfbf7",
     "sheet": "#f7f3ea",

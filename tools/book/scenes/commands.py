@@ -1,7 +1,5 @@
 """`./book scenario` and `./book scene`: run a scenario file or a page's scene in the terminal."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

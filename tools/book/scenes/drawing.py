@@ -3,8 +3,6 @@
 One Node process draws a whole batch. Each picture has placeholders for its ID and its description,
 which the caller fills in."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

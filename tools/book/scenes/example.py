@@ -1,7 +1,5 @@
 """Implements `./book example`: plays a chapter's example with an attempt or a reader's code."""
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

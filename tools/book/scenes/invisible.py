@@ -1,7 +1,5 @@
 """Shows the invisible characters in a scenario file, because the runner compares bytes."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from pathlib import Path

@@ -4,8 +4,6 @@ A picture comes from a scene program (diagrams/scenes/NAME.cpp), a scenario file
 `scenario_files`), or a saved thread interleaving (see weave.pages.orders). Pages are drawn from the
 committed traces in diagrams/traces, so building them needs no compiler."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterable
 from pathlib import Path

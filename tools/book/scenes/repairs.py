@@ -1,7 +1,5 @@
 """Judges bodies for an attempt's function natively, by the tests that *Repair it* runs."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -3,8 +3,6 @@
 A scenario file is both a test and a scene: a page shows diagrams/scenarios/NAME.txt with `..
 scene:: NAME`, just as it shows a scene program."""
 
-from __future__ import annotations
-
 import tempfile
 from pathlib import Path
 

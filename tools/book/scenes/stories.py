@@ -1,7 +1,5 @@
 """Plays a chapter's story with the real code and with each attempt, and returns the recording."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ The copy reports its values at each `Line` that the story declares (examples/sto
 also contains every attempt beside the real body, so one build serves all of them.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Locates the Chromium with which pages are tested and measured."""
 
-from __future__ import annotations
-
 import shutil
 
 SHELL = "chromium-headless-shell"  # takes half the time of the full browser

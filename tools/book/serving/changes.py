@@ -1,7 +1,5 @@
 """Notifies the pages that are open in a browser when they have to reload."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections import Counter

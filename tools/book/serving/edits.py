@@ -1,7 +1,5 @@
 """Waits for source files to change, without using the processor while nothing is edited."""
 
-from __future__ import annotations
-
 import threading
 from pathlib import Path
 from typing import Any

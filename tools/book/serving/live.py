@@ -8,8 +8,6 @@ A build that merely adds to the site reloads no page, because a reload would int
 scene or exercise. Only the addresses that were missing reload.
 """
 
-from __future__ import annotations
-
 import os
 import sys
 import threading

@@ -3,8 +3,6 @@
 python3 -m book.serving.make_product NAME
 """
 
-from __future__ import annotations
-
 import json
 import sys
 

@@ -4,8 +4,6 @@ wasm/products.py names the products. Each build runs in a process of its own (ma
 it sees the sources as they are now and does not slow down the server's threads.
 """
 
-from __future__ import annotations
-
 import json
 import sys
 import threading

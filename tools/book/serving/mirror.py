@@ -4,8 +4,6 @@ Sphinx rewrites files in place, and a failed build leaves some of them wrong. Th
 reads from a second directory, in which each file is replaced atomically after a build has finished.
 """
 
-from __future__ import annotations
-
 import filecmp
 import os
 import shutil

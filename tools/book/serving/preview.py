@@ -1,7 +1,5 @@
 """Renders an edited page within seconds, with a Sphinx process that has the book in memory."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tempfile

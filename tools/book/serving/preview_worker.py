@@ -9,8 +9,6 @@ Sphinx has no public call for this: `Sphinx.build` also saves the environment an
 index, which takes many times longer than the page.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import sys

@@ -1,7 +1,5 @@
 """`./book read`: serves the entry pages early, and builds the rest while they are read."""
 
-from __future__ import annotations
-
 import threading
 from concurrent.futures import Future
 

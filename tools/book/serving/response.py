@@ -2,8 +2,6 @@
 
 The ETag is a hash of the content, so a rebuild that changes nothing keeps the browser's cache."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Describes the progress of the reader's `./book own` tree, for display on a chapter's page."""
 
-from __future__ import annotations
-
 from book.common.refusal import Refusal
 from book.own import folder
 from weave import story

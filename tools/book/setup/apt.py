@@ -1,7 +1,5 @@
 """Finds and installs Debian packages with apt, and shows the progress."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

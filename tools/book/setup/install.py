@@ -3,8 +3,6 @@
 If a package is unavailable, a warning names it and the features that need it. The command continues
 unless the package is essential."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

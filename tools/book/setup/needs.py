@@ -1,8 +1,6 @@
 """The dependencies of each command: the package, its purpose, and what stops working without it.
 The page *Dependencies* shows this table."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 
 

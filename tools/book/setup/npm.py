@@ -1,7 +1,5 @@
 """Installs the packages of package-lock.json into node_modules."""
 
-from __future__ import annotations
-
 import shutil
 
 from book.common import process, terminal

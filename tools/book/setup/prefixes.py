@@ -3,8 +3,6 @@
 A sandbox must show these folders. They never include a whole prefix, because a prefix such as
 ~/.local also has private files."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 from functools import cache

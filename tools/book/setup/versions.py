@@ -1,7 +1,5 @@
 """Hashes the installed versions of a command's dependencies, which may affect its results."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

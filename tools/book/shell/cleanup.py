@@ -4,8 +4,6 @@ A process cannot clean up after its own SIGKILL. So the launcher forks, the chil
 and each of the two cleans up if the other dies.
 """
 
-from __future__ import annotations
-
 import ctypes
 import os
 import shutil

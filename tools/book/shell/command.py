@@ -1,7 +1,5 @@
 """Builds the server, starts its members, and opens the Bash."""
 
-from __future__ import annotations
-
 import os
 import secrets
 import shutil

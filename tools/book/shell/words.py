@@ -3,8 +3,6 @@
 words.bash sends each word here, and runs the reply as Bash code.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import signal

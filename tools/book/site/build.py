@@ -5,8 +5,6 @@ need no C++ compiler. A stamp records the level and a digest of the sources, and
 result is already there does nothing.
 """
 
-from __future__ import annotations
-
 import enum
 import json
 import os

@@ -1,7 +1,5 @@
 """Compresses and caches the site's large files, such as the 75 MB in-page compiler."""
 
-from __future__ import annotations
-
 import functools
 import gzip
 from pathlib import Path

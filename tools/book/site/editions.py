@@ -1,8 +1,6 @@
 """Builds the translated editions. Each is a subfolder of the English site that contains the
 translated pages. The Sphinx extension for them is tools/site/ext/bookext/edition.py."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

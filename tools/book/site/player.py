@@ -12,8 +12,6 @@ Every address of a script, in a page or in another script, ends in `?v=` and a d
 scripts. A browser's cache therefore cannot mix the modules of two publications.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -3,8 +3,6 @@
 sphinx-sitemap does not fit: it lists only the pages that one run of Sphinx has written.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from book.translation.switch import CANONICAL

@@ -6,8 +6,6 @@ question, the question asks for that scenario's output. The real Raft core has r
 in the scenario's file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -10,8 +10,6 @@ Comments in the scenario file select the lines. Each selector applies from the n
 Apart from notes, a log contains only the run's own requests and output.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ causes and rubrics.
 The logs are read from the scenario files, so nothing is compiled.
 """
 
-from __future__ import annotations
-
 import textwrap
 from pathlib import Path
 

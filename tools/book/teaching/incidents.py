@@ -6,8 +6,6 @@ references are validated: the clue must occur in the log, and the quotation in t
 section.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Mapping, Sequence

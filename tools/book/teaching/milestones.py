@@ -3,8 +3,6 @@
 milestones.toml is the one source for the page, the handouts, the syllabi and the grader.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 import tomllib

@@ -4,8 +4,6 @@ A student may not have read the chapter that teaches the scenario language, and 
 exam, so each sheet explains the directives, options and output lines that occur on it.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 

@@ -4,8 +4,6 @@ The seed selects the questions, and renumbers the nodes and entries of their sce
 Raft core then runs the renumbered scenarios to produce the answers.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ The `syllabus` directives in docs/teaching are the only source. The pages' table
 and the check `syllabi` all read them through this module.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,8 +1,6 @@
 """Computes how long a chapter takes in class. The chapter's `for-teachers` block gives the minutes
 of each section of the lecture, and each exercise gives its own minutes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from functools import lru_cache

@@ -3,8 +3,6 @@
 A variant permutes the node IDs and shifts the log indexes. The sequence of events stays the same.
 """
 
-from __future__ import annotations
-
 import random
 import re
 from collections.abc import Mapping

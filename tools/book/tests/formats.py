@@ -3,8 +3,6 @@
 The sources are Gradescope's page "Autograder Specifications", and schemas/result-v1.schema.json in
 the repository of Classroom 50."""
 
-from __future__ import annotations
-
 import json
 import re
 

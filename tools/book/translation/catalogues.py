@@ -3,8 +3,6 @@
 Files are written with one sentence per line and without source line numbers, so that changing a
 sentence changes one line."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Loads the list of translated editions and their pages from locale/LANGUAGE/edition.toml."""
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import dataclass
 from pathlib import Path

@@ -1,8 +1,6 @@
 """Automatic checks of a translation. It must keep the links and placeholders of the English text,
 use full-width punctuation, and avoid the words that the edition's terminology forbids."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

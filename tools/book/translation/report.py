@@ -1,7 +1,5 @@
 """Reports the progress and the errors of translation catalogues."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from pathlib import Path

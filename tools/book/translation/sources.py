@@ -1,8 +1,6 @@
 """Extracts the translatable messages that belong to no page: those of the tools, of the pages'
 scripts, and of the scenes and exercises that the scripts display."""
 
-from __future__ import annotations
-
 import ast
 import re
 import tomllib

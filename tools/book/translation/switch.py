@@ -3,8 +3,6 @@
 The links on English pages are inserted after an edition has been built. Sphinx's English output
 therefore does not depend on which editions exist."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from html import escape

@@ -1,7 +1,5 @@
 """Looks up translations in an edition's catalogues while pages are being written."""
 
-from __future__ import annotations
-
 from book.translation import catalogues
 from book.translation.catalogues import Entry, has_words, one_line
 from book.translation.editions import INTERFACE, Edition

@@ -1,8 +1,6 @@
 """Builds the playground's buggy nodes as one WebAssembly module, in which the page selects a
 bug."""
 
-from __future__ import annotations
-
 from book.common.paths import ROOT
 from book.cpp import cmake
 from book.scenes import broken

@@ -7,8 +7,6 @@ Each node is a separate instance in a worker, so a crash ends only that node's s
 can shrink and show the run. A step also ends after 20 million basic blocks, as an endless loop.
 """
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 The file is committed, because raftcheck must build, and run from a package, without Node.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 

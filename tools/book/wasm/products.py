@@ -15,8 +15,6 @@ Every product is incremental, and several processes may build at the same time.
 `book.site.player.install` copies the results into a site.
 """
 
-from __future__ import annotations
-
 from book.common.paths import PAGE_COMPILER
 from book.common.refusal import Refusal
 from book.cpp import cmake

@@ -3,8 +3,6 @@
 tools/site/prompt/README.md says which parts of the server the module replaces.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Builds all thread scenes as one WebAssembly program, in which readers choose the next thread."""
 
-from __future__ import annotations
-
 from book.common.paths import PAGE_COMPILER
 from book.wasm import archive, packs
 from book.wasm.objects import Order

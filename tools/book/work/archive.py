@@ -1,8 +1,6 @@
 """`./book export` and `./book import`: store a reader's exercises in a zip with the layout of
 practice/. The pages read and write the same format (tools/site/play/js/exercises/work.js)."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 import zipfile

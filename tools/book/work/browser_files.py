@@ -5,8 +5,6 @@ So is each answer to a seed's variant of an exercise at the prompt.
 Only tools/site/play/js/exercises/work.js interprets their contents.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

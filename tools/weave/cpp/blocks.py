@@ -4,8 +4,6 @@ This partial parser determines which block contains a line. It classifies a brac
 tokens that are outside all parentheses, which suffices for code formatted by clang-format.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

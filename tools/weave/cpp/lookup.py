@@ -5,8 +5,6 @@ files that are included. A member is looked up in the declared type of its objec
 unknown, or if several overloads accept the number of arguments, the name is not resolved.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -9,8 +9,6 @@ The names are found by regular expressions, which rely on clang-format starting 
 at namespace scope in the first column. A false match only makes Doxygen read one more file.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable

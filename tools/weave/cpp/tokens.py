@@ -4,8 +4,6 @@ The rules rely on clang-format's spacing: `a < b` and `a * b` are expressions, w
 template and `A* b` is a declaration.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import defaultdict

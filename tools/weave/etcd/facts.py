@@ -4,8 +4,6 @@ The check `etcd-names` verifies facts against the source and records them in REC
 a machine without Go or a network still detects a fact that has never been verified.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads a file of etcd for display: its highlighted lines, its declarations and its credit."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Links into etcd's two repositories, at the releases that the book describes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The arguments of the directive `etcd-source`: the lines of etcd that a page shows inline."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

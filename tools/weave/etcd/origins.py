@@ -5,8 +5,6 @@ file declares a name. The check `etcd-names` looks that up in etcd's source and 
 RECORD, which lets the index of etcd be built without the source.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@
 needs no older source. A row has a subject, and a cell for each release, with `?` for no verdict.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from functools import cache

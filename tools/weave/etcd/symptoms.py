@@ -1,7 +1,5 @@
 """Reads the entries of *Symptoms* from docutils' nodes, both in Sphinx and without it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

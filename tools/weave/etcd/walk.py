@@ -3,8 +3,6 @@
 docs/contributing/directives.rst describes the syntax.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass, field

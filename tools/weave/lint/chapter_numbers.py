@@ -4,8 +4,6 @@ The numbers follow from the order in story.toml. Pages, briefs and hints use the
 instead, and all other files name the topic.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

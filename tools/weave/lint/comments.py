@@ -3,8 +3,6 @@
 The files that are listed in OLD_FILES were written before the word list, and are skipped.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

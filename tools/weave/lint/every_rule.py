@@ -3,8 +3,6 @@
 Each finding is printed on one line, as `file:line: problem — remedy`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 
 from weave.errors import WeaveError, WeaveErrors

@@ -4,8 +4,6 @@ An import inside a function counts too, because it only hides a cycle. PACKAGES 
 and the list LAYERS in a package's __init__.py orders the modules of that package.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import deque
 from collections.abc import Iterable, Iterator

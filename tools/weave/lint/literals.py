@@ -6,8 +6,6 @@ because it may be ordinary English. The check `etcd-names` verifies etcd's test 
 ``TestProposal``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

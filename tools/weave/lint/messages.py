@@ -5,8 +5,6 @@ or log a warning, and from the texts of error codes. The guide must quote each m
 with any placeholder for the parts that vary.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from fnmatch import fnmatch

@@ -1,7 +1,5 @@
 """Checks that the files, invariants, tests and titles that the book refers to exist and agree."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

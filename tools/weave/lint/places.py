@@ -7,8 +7,6 @@ closing brace, may contain only one guard. The two branches of a guard must not 
 same code.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections import Counter, defaultdict

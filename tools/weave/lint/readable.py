@@ -4,8 +4,6 @@ docs/contributing/voice.rst gives the reasons. The rules apply to every chapter,
 and (the word list only) to DOCS. The module `comments` applies the word list to source files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -5,8 +5,6 @@ shows an injected bug and the test that catches it, so it must not change the sa
 an attempt lack that line, unless its key `overlaps` says why that is acceptable.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from pathlib import Path

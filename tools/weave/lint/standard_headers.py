@@ -4,8 +4,6 @@ The checks compile each module as a unity build that starts with the common head
 does not notice a missing include. A reader's build compiles each file separately, and would fail.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cache

@@ -1,7 +1,5 @@
 """The subfolders of the two large modules: their dependency order and their size."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

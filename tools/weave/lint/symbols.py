@@ -1,7 +1,5 @@
 """Lint rules for C++ symbols: the length of functions, and doc comments in headers."""
 
-from __future__ import annotations
-
 import re
 
 from weave.cpp.symbols import Symbol

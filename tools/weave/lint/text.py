@@ -1,7 +1,5 @@
 """Line-based lint rules: file length, line width, unresolved markers and white space."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ An attempt is plausible but wrong, unless it is a *version*, which is correct as
 docs/contributing/stories.rst describes the file, and book/scenes/stories.py runs the attempts.
 """
 
-from __future__ import annotations
-
 import re
 import textwrap
 import tomllib

@@ -1,7 +1,5 @@
 """Renders the definition of a function or type for a pop-up, and links names in coloured code."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from html import unescape

@@ -4,8 +4,6 @@ An exercise is listed in the chapter that its folder is named after, unless the 
 exercise.toml names a chapter that shares a stage with that one.
 """
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 

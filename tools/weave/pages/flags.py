@@ -3,8 +3,6 @@
 The check `configuration` compares the result with what raftetcd does with each flag.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Finds the comments that an excerpt's option `:fold-comments:` quotes."""
 
-from __future__ import annotations
-
 from weave.cpp import lexer
 from weave.errors import WeaveError
 from weave.trees.diff import ELIDED, Row

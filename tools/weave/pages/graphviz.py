@@ -6,8 +6,6 @@ digests match. Coordinates are never compared with a new drawing, because they d
 version of Graphviz and on the installed fonts.
 """
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Callable

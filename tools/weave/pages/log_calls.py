@@ -1,7 +1,5 @@
 """Finds the log calls that an excerpt shows behind a marker."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Parses the inline markup of reStructuredText, to compare a line with its translation."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 

@@ -4,8 +4,6 @@ The files are written for terminals and have no markup. A block of lines becomes
 every cell lies under exactly one heading. Any other block stays text, so no result is misplaced.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from itertools import groupby, takewhile

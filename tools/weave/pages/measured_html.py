@@ -1,7 +1,5 @@
 """Renders measured results as HTML that fits a phone: tables, bar charts and text that wraps."""
 
-from __future__ import annotations
-
 import re
 from html import escape
 

@@ -3,8 +3,6 @@
 The check `outputs` compares the traces with real runs, and rewrites them.
 """
 
-from __future__ import annotations
-
 import json
 
 FOLDER = "diagrams/orders"

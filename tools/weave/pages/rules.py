@@ -4,8 +4,6 @@ The cases come from the `switch` statements in the code, and their descriptions 
 docs/reference/rules.toml. A case without a description is an error, and so is the reverse.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator

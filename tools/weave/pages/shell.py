@@ -3,8 +3,6 @@
 docs/contributing/directives.rst describes the markup, and typist.py checks the sessions.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from argparse import ArgumentError, ArgumentParser

@@ -4,8 +4,6 @@ These are the files that the stage adds or changes, and those whose tests its pa
 test file is compiled at the stage that last changed it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Reads the committed recording of a chapter's story. book/scenes/stories.py writes it."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass

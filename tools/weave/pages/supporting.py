@@ -1,7 +1,5 @@
 """The content of the directive `supporting`: files that a chapter lists instead of teaching."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 A check runs the guard that the page prints.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Estimates how long a chapter takes. docs/reference/chapter-times.rst explains the formulas."""
 
-from __future__ import annotations
-
 import math
 import re
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Types a session of `./book shell` into a pseudo-terminal, and compares each command's output."""
 
-from __future__ import annotations
-
 import os
 import pty
 import re

@@ -3,8 +3,6 @@
 An answer is a function that an exercise asks for, or a file into which it injects a bug.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

@@ -5,8 +5,6 @@ source. Use `text` for an author's plain text, which is extracted when a page is
 English edition, both return the text untranslated.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Protocol

@@ -1,7 +1,5 @@
 """The directives `attempt`, `example` and `repair`: another body, a run, and a button."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Iterator
 from difflib import SequenceMatcher

@@ -4,8 +4,6 @@ A doctree holds only the range and the caption. The lines are inserted when the 
 no page has to be read again when the download finishes.
 """
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 from typing import ClassVar

@@ -4,8 +4,6 @@ The picture consists of ordinary paragraphs and links, so it can be searched, tr
 and read aloud. static/walk.css draws the lanes and arrows from the classes set here.
 """
 
-from __future__ import annotations
-
 from docutils import nodes
 
 from weave.etcd import walk

@@ -1,7 +1,5 @@
 """The directives that show our code, and `after`, which puts prose between an excerpt's lines."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

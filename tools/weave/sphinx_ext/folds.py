@@ -1,8 +1,6 @@
 """Combines consecutive folded excerpts into one fold, so that a step does not end in a long
 list."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from docutils import nodes

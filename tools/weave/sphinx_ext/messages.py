@@ -4,8 +4,6 @@ An author's text is translated after the whole page has been read, like a paragr
 `translatable` node wraps the text. The English edition has no such nodes.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from docutils import nodes

@@ -1,7 +1,5 @@
 """The directive `rules`: a table of how a node handles each message."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from docutils import nodes

@@ -1,7 +1,5 @@
 """The directive `shell`: a session's launcher, and commands that are copied one at a time."""
 
-from __future__ import annotations
-
 import json
 from html import escape
 from typing import Any

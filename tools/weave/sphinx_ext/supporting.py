@@ -1,7 +1,5 @@
 """The directive `supporting`: a table of the files that a chapter adds but does not teach."""
 
-from __future__ import annotations
-
 from docutils import nodes
 
 from weave.pages import supporting

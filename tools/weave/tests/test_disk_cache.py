@@ -1,7 +1,5 @@
 """Tests that a cached result is reused until one of its inputs changes."""
 
-from __future__ import annotations
-
 from weave.disk_cache import cached
 
 

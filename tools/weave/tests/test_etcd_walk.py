@@ -1,7 +1,5 @@
 """The syntax of the directive `etcd-walk`."""
 
-from __future__ import annotations
-
 import random
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests digests, file locks, temporary directories and atomic writes."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Tests which comments `:fold-comments:` selects, and how an excerpt marks them."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Tests the lint rule against hard-coded chapter numbers."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave import story

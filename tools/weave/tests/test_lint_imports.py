@@ -1,7 +1,5 @@
 """Tests the lint rules against import cycles and imports from a higher layer."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.lint import every_rule, imports

@@ -1,7 +1,5 @@
 """Tests the lint rule that identifiers on pages must exist."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.lint import every_rule, literals

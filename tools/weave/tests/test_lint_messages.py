@@ -1,7 +1,5 @@
 """Tests that the operator's guide must explain every message of the programs."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.lint import every_rule, messages

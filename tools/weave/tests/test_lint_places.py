@@ -1,7 +1,5 @@
 """Tests where guards are allowed: each permitted position, and a violation of each rule."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The rules for readable prose, and the table of supporting code."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.lint import every_rule, readable

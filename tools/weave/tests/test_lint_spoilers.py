@@ -1,7 +1,5 @@
 """Tests that a `break-it` must not change a line that an exercise asks the reader to find."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.lint import every_rule, spoilers

@@ -1,7 +1,5 @@
 """Tests that a file must include the header of each `std::` name, directly or indirectly."""
 
-from __future__ import annotations
-
 from weave.lint.standard_headers import check, headers_of, read_by
 
 

@@ -1,7 +1,5 @@
 """Which log calls an excerpt puts behind a marker."""
 
-from __future__ import annotations
-
 import pytest
 
 from weave.pages import log_calls

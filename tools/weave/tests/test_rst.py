@@ -1,7 +1,5 @@
 """Tests that a page's directives, roles and literals are parsed, with line numbers, by docutils."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 
 import pytest

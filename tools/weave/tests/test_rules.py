@@ -1,7 +1,5 @@
 """Tests that the cases of the message dispatch and their descriptions match one to one."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

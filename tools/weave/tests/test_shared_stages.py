@@ -1,7 +1,5 @@
 """Adjacent chapters that build one stage together."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """The per-file symbol cache gives the same index as Doxygen on the whole tree, with less work."""
 
-from __future__ import annotations
-
 import itertools
 import subprocess
 import sys

@@ -10,8 +10,6 @@ definition. Doxygen reads only the files without an entry, their partners, and t
 those files include. The check `symbols` verifies that the result equals a run over the whole tree.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor, as_completed

@@ -1,8 +1,6 @@
 """Registers the checks that `--quick` does not consider, in one module for each subject. A check
 runs only in `--all`, unless `depth=Depth.DEEP` puts it on the list of CI."""
 
-from __future__ import annotations
-
 from book.checks import animation, style
 from book.checks.outcome import Check
 from book.checks.registrations import etcd, node, servers, site, teaching, tester, tools

@@ -1,7 +1,5 @@
 """What the registrations of all subjects share."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from book.checks.outcome import Check

@@ -1,7 +1,5 @@
 """Registers the checks of compatibility with etcd and Kubernetes."""
 
-from __future__ import annotations
-
 from functools import partial
 
 from book.checks import (

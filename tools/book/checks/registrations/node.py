@@ -1,7 +1,5 @@
 """Registers the checks of the C++ code: compilers, sanitizers, simulations and mutants."""
 
-from __future__ import annotations
-
 from book.checks import (
     code,
     exploration,

@@ -1,7 +1,5 @@
 """Registers the checks of clusters of the book's own servers."""
 
-from __future__ import annotations
-
 from book.checks import (
     api,
     cluster,

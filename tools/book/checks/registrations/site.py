@@ -1,7 +1,5 @@
 """Registers the checks of the pages and of the programs that run in them."""
 
-from __future__ import annotations
-
 from book.checks import (
     chinese,
     compiler,

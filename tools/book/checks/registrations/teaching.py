@@ -1,7 +1,5 @@
 """Registers the checks of the material for teachers."""
 
-from __future__ import annotations
-
 from book.checks import (
     decks,
     exam,

@@ -1,7 +1,5 @@
 """Registers the checks of raftcheck."""
 
-from __future__ import annotations
-
 from book.checks import (
     arm64,
     raftcheck,

@@ -1,7 +1,5 @@
 """Registers the checks of the tools and of the reader's own tree."""
 
-from __future__ import annotations
-
 from book.checks import (
     first_checks,
     installed,

@@ -5,8 +5,6 @@ Each exercise has a recipe: a function that generates a variant by editing the e
 and runs the edited program.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from book.grading.inputs import (

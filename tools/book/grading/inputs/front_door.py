@@ -1,8 +1,6 @@
 """Generates seeded variants of the Predict exercises about channels, contexts and the node's event
 loop. Each function is named after the exercise that it varies."""
 
-from __future__ import annotations
-
 from book.grading.inputs.texts import ANSWER, VariantTexts
 
 

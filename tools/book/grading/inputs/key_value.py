@@ -1,8 +1,6 @@
 """Generates seeded variants of the Predict exercises about the key-value store. Each function is
 named after the exercise that it varies."""
 
-from __future__ import annotations
-
 from book.grading.inputs.texts import COLOURS, VariantTexts
 
 LEAF_BYTES, ROW_BYTES = 4080, 24  # the space for rows in a page, and a row without its value

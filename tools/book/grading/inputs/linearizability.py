@@ -1,7 +1,5 @@
 """Generates seeded variants of the Predict exercise about linearizability."""
 
-from __future__ import annotations
-
 from book.grading.inputs.texts import COLOURS, VariantTexts
 
 READS = ((1, 2), (5, 6), (9, 10), (11, 12), (13, 14), (15, 16), (17, 18), (21, 22))

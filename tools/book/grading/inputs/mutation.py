@@ -1,7 +1,5 @@
 """Generates seeded variants of the Predict exercise about mutation testing."""
 
-from __future__ import annotations
-
 from book.grading.inputs.texts import VariantTexts
 
 PROBES = [(test, mutant) for test in ("kFive", "kFour", "kIdle") for mutant in (1, 2, 3, 5, 6)]

@@ -1,8 +1,6 @@
 """Generates seeded variants of the Predict exercises about Raft's messages, log, quorums and
 replication. Each function is named after the exercise that it varies."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from book.grading.inputs.texts import VariantTexts

@@ -1,8 +1,6 @@
 """Generates seeded variants of the Predict exercises about disks, restarts, the transport and a
 running server. Each function is named after the exercise that it varies."""
 
-from __future__ import annotations
-
 from string import ascii_lowercase
 
 from book.grading.inputs.texts import COLOURS, VariantTexts

@@ -1,7 +1,5 @@
 """Generates seeded variants of the Predict exercise about the simulator."""
 
-from __future__ import annotations
-
 from book.grading.inputs.texts import VariantTexts
 
 

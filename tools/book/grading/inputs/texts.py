@@ -1,7 +1,5 @@
 """The texts of a Predict exercise while a recipe edits them, and the values that a seed selects."""
 
-from __future__ import annotations
-
 import math
 import random
 import re

@@ -1,7 +1,5 @@
 """Runs the same etcdctl commands against etcd and raftetcd, and compares their output."""
 
-from __future__ import annotations
-
 import re
 import shlex
 import tempfile

@@ -1,7 +1,5 @@
 """Runs etcd's test package tests/common against raftetcd, on the ports from 20000 on."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Iterator

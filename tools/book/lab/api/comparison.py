@@ -1,8 +1,6 @@
 """Compares raftetcd with every available version of etcd. The check `api` uses these scenarios, and
 `./book conformance --api` adds the newest etcdctl and etcd's own test suite."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from functools import partial

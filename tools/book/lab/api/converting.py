@@ -4,8 +4,6 @@ Each scenario converts the directory of a killed member, starts the other progra
 compares that member with an etcd that was never converted, or with the member's earlier state.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Unusual JSON requests, which etcd 3.6 or later and raftetcd must answer alike."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import tempfile

@@ -1,7 +1,5 @@
 """A wrapper script named etcd that runs raftetcd, for test suites that start etcd by its name."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import signal

@@ -1,8 +1,6 @@
 """Tests that database files can be restored from etcd to raftetcd and back, with all keys and their
 history."""
 
-from __future__ import annotations
-
 import signal
 import tempfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Builds and runs etcd's Go test packages, and reads their results."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Sequence

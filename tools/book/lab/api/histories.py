@@ -1,8 +1,6 @@
 """Sends the same random requests to etcd and raftetcd and compares the responses. Also replays
 etcd's write-ahead log with our code and compares the hashes."""
 
-from __future__ import annotations
-
 import json
 import signal
 import tempfile

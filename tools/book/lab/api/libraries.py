@@ -1,8 +1,6 @@
 """Tests third-party client libraries against three raftetcd members. Each library is downloaded
 from its package registry and driven by a small test program."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tempfile

@@ -1,7 +1,5 @@
 """Checks that raftetcd exports the metrics that etcd's dashboard and alert rules read."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The proxy in etcd's test suites sends its errors to a channel of capacity 16 tha
 After 16 failed connections to a member, the proxy blocks, which partitions that member permanently.
 """
 
-from __future__ import annotations
-
 import socket
 import threading
 from contextlib import suppress

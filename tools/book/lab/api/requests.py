@@ -1,8 +1,6 @@
 """Generates random requests for the JSON gateway. They use few keys, so that requests affect each
 other, and include the rarely used options."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Tests that a member's first serializable read is not stale after it has restarted or joined."""
 
-from __future__ import annotations
-
 import http.client
 import signal
 import tempfile

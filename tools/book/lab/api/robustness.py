@@ -4,8 +4,6 @@ The suite sends traffic, injects a fault into a member, and checks all responses
 logs against its model. It uses the ports from 20000 on, and three ports that end in 2381.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 import threading

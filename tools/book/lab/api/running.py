@@ -1,7 +1,5 @@
 """Starts temporary etcd or raftetcd members, and sends them requests."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import re

@@ -3,8 +3,6 @@
 The checks compare raftetcd's files with etcd's, so they must not use raftetcd's own reader.
 """
 
-from __future__ import annotations
-
 import struct
 from collections.abc import Collection, Iterator
 

@@ -1,7 +1,5 @@
 """Clients that write and read while faults are injected, and record a history of the results."""
 
-from __future__ import annotations
-
 import http.client
 import random
 import threading

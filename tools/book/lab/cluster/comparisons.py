@@ -1,8 +1,6 @@
 """Observes how raftetcd members compare their data with their peers. Tested by
 tests/lab/cluster/test_comparisons.py."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

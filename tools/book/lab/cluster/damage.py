@@ -7,8 +7,6 @@ The only accepted loss is the end of the newest log segment, if a crash could ha
 files; the run then undoes the damage. Zeros and flipped bits spare the last writes of the log,
 where they would look like a torn write. A member that exits is removed and added again."""
 
-from __future__ import annotations
-
 import random
 import signal
 import time

@@ -1,7 +1,5 @@
 """The log and the snapshots of a stopped member, and the faults that a disk can inflict on them."""
 
-from __future__ import annotations
-
 import os
 import random
 from collections.abc import Mapping

@@ -6,8 +6,6 @@ created meanwhile would copy the mounts, and a disk that is still mounted elsewh
 remounted after a power cut.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import signal

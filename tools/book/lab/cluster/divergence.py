@@ -1,8 +1,6 @@
 """Alters the data of one member, which the corruption checks must then report. The recovery
 follows "A diverged member" in docs/reference/maintenance.rst."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable, Sequence
 from functools import partial

@@ -1,8 +1,6 @@
 """`./book endure`: injects process, network and disk faults into a cluster while clients write, and
 checks that the clients' history is linearizable."""
 
-from __future__ import annotations
-
 import os
 import random
 import shutil

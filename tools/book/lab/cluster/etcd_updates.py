@@ -1,8 +1,6 @@
 """Tests a witness while two real etcds get rolling updates from version to version and a client
 writes. The witness is never restarted, and must not hold back the cluster version."""
 
-from __future__ import annotations
-
 import signal
 import tempfile
 import time

@@ -1,7 +1,5 @@
 """Obtains etcd of each supported version, and connects to its JSON gateway."""
 
-from __future__ import annotations
-
 import json
 import re
 from base64 import b64decode, b64encode

@@ -4,8 +4,6 @@ Several faults may hit the same member at once. Afterwards, the caller undoes al
 restarts the members that have exited.
 """
 
-from __future__ import annotations
-
 import random
 import signal
 import time

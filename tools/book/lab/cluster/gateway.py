@@ -1,7 +1,5 @@
 """A client of the JSON gateway that etcd and raftetcd both serve, with optional TLS and login."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import ssl

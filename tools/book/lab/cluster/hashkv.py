@@ -1,8 +1,6 @@
 """Checks the hashes that code/mvcc/hashes_test.hpp expects against `etcdctl endpoint hashkv` on a
 real etcd."""
 
-from __future__ import annotations
-
 import json
 import signal
 import tempfile

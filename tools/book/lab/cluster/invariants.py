@@ -1,8 +1,6 @@
 """The invariants of a cluster of etcd and raftetcd. Each function returns the violations in data
 that the caller has collected. Tested by tests/lab/cluster/test_invariants.py."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,8 +1,6 @@
 """Runs programs for which localhost is both ::1 and 127.0.0.1, as in Debian's own /etc/hosts. Each
 program gets a private mount namespace, so the machine's file does not change."""
 
-from __future__ import annotations
-
 import shlex
 import socket
 from contextlib import suppress

@@ -1,8 +1,6 @@
 """Tests a live migration: replaces three etcds with three raftetcds and back, one at a time, under
 load."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from functools import partial

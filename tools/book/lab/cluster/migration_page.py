@@ -1,7 +1,5 @@
 """`./book cluster --migrate`: runs the test of a migration, and shows it on the cluster's page."""
 
-from __future__ import annotations
-
 import threading
 import time
 from contextlib import suppress

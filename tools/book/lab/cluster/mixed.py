@@ -3,8 +3,6 @@
 docs/reference/migration.rst shows the same commands to operators.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

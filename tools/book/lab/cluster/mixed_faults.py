@@ -1,8 +1,6 @@
 """Configures and verifies the cluster of `./book endure --mixed`, which has both etcd and raftetcd
 members."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass

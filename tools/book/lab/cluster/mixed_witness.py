@@ -1,8 +1,6 @@
 """Tests a witness in a cluster of real etcds: it joins, leads, restarts, and supplies the log
 entries that one etcd has missed."""
 
-from __future__ import annotations
-
 import json
 import signal
 import tempfile

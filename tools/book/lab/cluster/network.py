@@ -4,8 +4,6 @@ Each member has its own network namespace, and a bridge connects them. A partiti
 to an unused MAC address, so the sender gets no error, as with a broken switch.
 """
 
-from __future__ import annotations
-
 import os
 
 from book.cluster.members import Address

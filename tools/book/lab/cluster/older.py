@@ -1,7 +1,5 @@
 """Builds the programs of earlier releases from the git history, for the compatibility tests."""
 
-from __future__ import annotations
-
 import io
 import re
 import subprocess

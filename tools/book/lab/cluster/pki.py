@@ -1,7 +1,5 @@
 """Certificate authorities and certificates for servers on the loopback interface."""
 
-from __future__ import annotations
-
 import ssl
 from dataclasses import dataclass
 from pathlib import Path

@@ -5,8 +5,6 @@ That release supports neither users nor etcd's snapshots, so both must be reject
 member is updated.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from book.cluster.members import Member

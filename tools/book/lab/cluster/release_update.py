@@ -1,8 +1,6 @@
 """Tests that a cluster of an earlier release can be updated to the current program without losing
 a key. The checks `update` and `release-update` run these scenarios."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import signal

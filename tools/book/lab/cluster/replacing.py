@@ -1,8 +1,6 @@
 """Replaces a member that has lost its data directory: removes it and adds it again, as
 docs/reference/recovery.rst describes."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import signal

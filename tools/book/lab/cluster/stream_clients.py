@@ -1,8 +1,6 @@
 """Clients that watch keys and hold leases while faults are injected, and check the guarantees of
 watches and leases."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import random

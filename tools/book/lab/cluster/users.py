@@ -1,7 +1,5 @@
 """Tests that users, roles and tokens work across the members of a cluster of etcd and raftetcd."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from functools import partial
 from itertools import permutations

@@ -1,8 +1,6 @@
 """Tests that a witness forwards a stored database snapshot. In a cluster of five, the etcds that
 are up to date are killed, so an etcd that lags must get the snapshot from the witness."""
 
-from __future__ import annotations
-
 import signal
 import tempfile
 import time

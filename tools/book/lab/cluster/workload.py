@@ -1,7 +1,5 @@
 """Clients that put, run transactions, watch, hold leases and compact while members are replaced."""
 
-from __future__ import annotations
-
 import itertools
 import random
 import sys

@@ -1,7 +1,5 @@
 """`./book conformance`: runs generated interaction tests on our Raft core and on etcd's."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from dataclasses import dataclass, field

@@ -1,8 +1,6 @@
 """Counts how often each directive, message type and role change occurred in the generated tests. A
 feature that never occurred was not compared."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable

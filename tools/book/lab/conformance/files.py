@@ -1,8 +1,6 @@
 """Tests that our log and snapshot files are byte for byte the same as those of etcd's packages, and
 that each implementation reads the other's."""
 
-from __future__ import annotations
-
 import random
 import tempfile
 from pathlib import Path

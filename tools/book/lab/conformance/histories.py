@@ -4,8 +4,6 @@ Each history is first played on a correct store. Most histories are then damaged
 them invalid, but not always: only the checkers can decide.
 """
 
-from __future__ import annotations
-
 import random
 from dataclasses import dataclass
 

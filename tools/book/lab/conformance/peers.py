@@ -1,8 +1,6 @@
 """Builds the programs that the conformance tests compare: Go programs around etcd's packages, and
 our own `scenario`."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

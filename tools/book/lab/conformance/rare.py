@@ -1,8 +1,6 @@
 """Scripted fragments of interaction tests, for cases that etcd handles but that random steps almost
 never reach."""
 
-from __future__ import annotations
-
 import random
 
 Lines = list[str]

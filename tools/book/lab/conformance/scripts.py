@@ -2,8 +2,6 @@
 
 A page shows the report, and the check `conformance` keeps it up to date."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests our transport against etcd's: a peer that uses etcd's transport echoes our messages."""
 
-from __future__ import annotations
-
 import socket
 import subprocess
 from pathlib import Path

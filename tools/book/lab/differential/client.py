@@ -1,7 +1,5 @@
 """A gRPC client of one member, which keeps its connection and its users' tokens."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """A temporary cluster of one raftetcd and two etcds, which executes the steps of an episode."""
 
-from __future__ import annotations
-
 import re
 import signal
 import socket

@@ -1,7 +1,5 @@
 """An episode is a sequence of requests for one new cluster, with the flags of its members."""
 
-from __future__ import annotations
-
 import json
 import re
 import zlib

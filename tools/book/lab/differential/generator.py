@@ -5,8 +5,6 @@ methods, unusual values and flags (swarm testing), so that one early difference 
 others in all episodes.
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ A difference is a failure unless it is a bug of etcd itself. That is decided by 
 `_exemption`, not by a list of requests, and no rule applies to a step that was sent to raftetcd.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field, replace
 

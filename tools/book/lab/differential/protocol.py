@@ -4,8 +4,6 @@ A request is a dictionary that can be stored as JSON. A byte that is not UTF-8 a
 strings as a lone surrogate, as with Python's error handler "surrogateescape".
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from book.lab.kubernetes.messages import BYTES, VARINT

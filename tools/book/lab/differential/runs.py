@@ -1,7 +1,5 @@
 """A run of generated episodes, for `./book conformance --mixed` and for the checks."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from collections import Counter

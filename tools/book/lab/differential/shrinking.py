@@ -1,8 +1,6 @@
 """Makes a failing episode smaller. Each trial starts a cluster, so the trials are limited, and the
 reductions that remove the most come first. The last step, which shows the failure, always stays."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator
 from dataclasses import replace
 from typing import Any

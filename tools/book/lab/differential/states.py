@@ -1,7 +1,5 @@
 """The replicated state of a member, and the description of a difference between members."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 
 from book.lab.cluster import bolt

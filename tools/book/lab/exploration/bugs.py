@@ -1,8 +1,6 @@
 """`./book bugs --threads`: finds an interleaving that exposes each bug of code/explore/bugs.toml.
 All bugs are compiled into one test program, and a number selects one at run time."""
 
-from __future__ import annotations
-
 import time
 import tomllib
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """`./book explore`: runs concurrent tests in every thread interleaving, and reports the results."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ code/csp/machine.hpp defines aliases for the threading primitives that channels 
 must emit the same instructions when the aliases are replaced with the standard library's names.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Finds the programs of Kubernetes on the PATH, or downloads them from conda-forge."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import dataclass
 from pathlib import Path

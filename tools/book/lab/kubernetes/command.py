@@ -1,7 +1,5 @@
 """`./book kubernetes`: runs the members and the control plane until Ctrl-C."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import signal

@@ -4,8 +4,6 @@ There is no kubelet. The scheduler binds pods to a Node that exists only as an o
 stay Pending and no container runs.
 """
 
-from __future__ import annotations
-
 import json
 import signal
 from collections.abc import Sequence

@@ -4,8 +4,6 @@ The running command holds the lock and owns all processes. A subcommand asks it 
 creating the file MEMBER.down, and to start the member again by deleting that file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from pathlib import Path

@@ -1,7 +1,5 @@
 """A JSON client with a client certificate, for the members' gateway and for the API server."""
 
-from __future__ import annotations
-
 import http.client
 import json
 import ssl

@@ -1,7 +1,5 @@
 """Decides whether a run lost an acknowledged write or a watch event. It starts no process."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 

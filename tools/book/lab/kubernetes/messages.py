@@ -1,7 +1,5 @@
 """Describes recorded gRPC messages in words. The field numbers are those of etcd's rpc.proto."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable
 from dataclasses import dataclass

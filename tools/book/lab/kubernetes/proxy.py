@@ -3,8 +3,6 @@
 It terminates TLS on both sides and forwards the HTTP/2 bytes unchanged. It only decodes a copy.
 """
 
-from __future__ import annotations
-
 import asyncio
 import itertools
 import threading

@@ -1,7 +1,5 @@
 """Uses a control plane as a user would, and records what kube-apiserver sends to the members."""
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Three members of raftetcd or etcd with mutual TLS on their client and peer ports."""
 
-from __future__ import annotations
-
 import os
 import signal
 from base64 import b64decode, b64encode

@@ -1,7 +1,5 @@
 """The subcommands of `./book kubernetes` that act on a running cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Selects the messages of a recorded run that the chapter shows, and formats them as tables."""
 
-from __future__ import annotations
-
 import textwrap
 from collections import Counter
 from collections.abc import Callable, Iterable, Sequence

@@ -1,8 +1,6 @@
 """Tests a real Kubernetes control plane on raftetcd with a killed leader, rolling restarts, and a
 restore from a backup."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 from collections.abc import Callable, Iterator

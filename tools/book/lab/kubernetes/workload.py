@@ -1,7 +1,5 @@
 """Clients that write and watch ConfigMaps through kube-apiserver, and remember what they saw."""
 
-from __future__ import annotations
-
 import itertools
 import threading
 import time

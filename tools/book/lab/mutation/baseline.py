@@ -1,7 +1,5 @@
 """Runs every test without a mutant, to learn its duration and the mutants that it reaches."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from concurrent.futures import Executor

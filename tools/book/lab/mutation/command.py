@@ -1,7 +1,5 @@
 """`./book mutants`: builds a sample of mutants, runs the tests against each, prints the score."""
 
-from __future__ import annotations
-
 import resource
 from collections.abc import Iterator, Mapping, Sequence
 from concurrent.futures import Executor, ThreadPoolExecutor, as_completed

@@ -1,7 +1,5 @@
 """Runs one GoogleTest test in a process of its own, with or without a mutant."""
 
-from __future__ import annotations
-
 import signal
 import tempfile
 from array import array

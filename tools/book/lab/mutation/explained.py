@@ -1,7 +1,5 @@
 """Finds the functions that the chapters explain, which are those that a page shows unfolded."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ stores that path, and tools/package/moved.toml has the earlier names of function
 be computed again for each site of the current code.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from functools import lru_cache
 

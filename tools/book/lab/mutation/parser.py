@@ -1,7 +1,5 @@
 """tree-sitter's C++ parser."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -3,8 +3,6 @@
 The file is in build/ during a run, and in samples/ once it has been saved.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import asdict, dataclass, field
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The table of scores, and the descriptions of single mutants."""
 
-from __future__ import annotations
-
 import textwrap
 import tomllib
 from collections import Counter

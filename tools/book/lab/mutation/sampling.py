@@ -1,7 +1,5 @@
 """Draws a seeded sample of mutants, stratified by module."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Compiles all mutants of a sample into one build, each behind a run-time switch."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """Turns the options of `./book mutants` into the sample to compile and the mutants to run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace
 

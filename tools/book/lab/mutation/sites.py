@@ -1,7 +1,5 @@
 """Finds every mutant of a C++ file. docs/reference/mutation.rst states the rules."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Collection, Iterator

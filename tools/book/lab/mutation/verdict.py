@@ -1,7 +1,5 @@
 """Decides whether the tests kill one mutant."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 

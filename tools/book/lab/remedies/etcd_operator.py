@@ -4,8 +4,6 @@ Commands and changed settings come from the page's named blocks, as printed. Onl
 are replaced. The methods of `Operator` add what the page says in words, such as when to start.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

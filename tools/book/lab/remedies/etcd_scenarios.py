@@ -4,8 +4,6 @@ Each scenario makes numbered writes, causes a failure, lets the operator follow 
 compares the writes that survive with what the page promises.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import time

@@ -4,8 +4,6 @@ In each scenario the operator makes a mistake, or meets a misleading situation. 
 or show the fault, and following it from there must keep the writes that it promises.
 """
 
-from __future__ import annotations
-
 import json
 from contextlib import closing
 from http.client import HTTPSConnection

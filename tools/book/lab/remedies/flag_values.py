@@ -4,8 +4,6 @@ The flags and their kinds come from the flag table, so a new flag is covered wit
 raftetcd must start with every value with which etcd starts, unless the manual lists its message.
 """
 
-from __future__ import annotations
-
 import http.client
 import json
 import re

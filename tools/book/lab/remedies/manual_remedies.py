@@ -1,7 +1,5 @@
 """Runs the recovery commands of the manual, with local addresses in place of the examples."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

@@ -1,7 +1,5 @@
 """Provokes the errors of recovery and restore, and follows the remedy that each one prints."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import shlex

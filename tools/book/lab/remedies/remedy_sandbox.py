@@ -1,7 +1,5 @@
 """A temporary directory and local ports in which a test follows a printed remedy."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -4,8 +4,6 @@ Each member starts from its stored settings through service.sh. All have mutual 
 their URLs and a raised quota. If this process is root, they run as another user.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -1,8 +1,6 @@
 """`./book bugs`: measures whether the simulator and the unit tests detect each bug of
 code/sim/bugs.toml. All bugs are compiled into one program, and a number selects one at run time."""
 
-from __future__ import annotations
-
 import json
 import re
 from concurrent.futures import ThreadPoolExecutor

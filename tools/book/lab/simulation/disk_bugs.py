@@ -1,8 +1,6 @@
 """`./book bugs --disk`: measures whether the tests of the log, the snapshots and the server detect
 bugs planted in the storage code."""
 
-from __future__ import annotations
-
 from book.common import terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal

@@ -1,7 +1,5 @@
 """`./book simulate`: runs the last stage's simulator on a range of seeds, in parallel batches."""
 
-from __future__ import annotations
-
 import os
 import re
 import time

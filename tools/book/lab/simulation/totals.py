@@ -1,8 +1,6 @@
 """The accumulated results of many seeds. Totals can be added, so a range of seeds can be split
 across machines."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from dataclasses import dataclass, field

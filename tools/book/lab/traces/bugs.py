@@ -1,7 +1,5 @@
 """Finds a seed whose trace shows a planted bug, and has TLC reject that trace."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from itertools import islice
 

@@ -1,7 +1,5 @@
 """`./book traces`: validates the traces of seeds, a trace file, or the planted bugs."""
 
-from __future__ import annotations
-
 import resource
 import tempfile
 from collections import Counter

@@ -1,7 +1,5 @@
 """Fetches etcd's specification with Go, and the model checker TLC with Maven."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Describes a result of TLC in words."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from book.lab.traces.tlc import Result

@@ -1,7 +1,5 @@
 """Records TLC's steps through the scripted run, for the interactive figure `trace_steps`."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Builds the programs that write traces, with or without the planted bugs, and runs them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -5,8 +5,6 @@ if TLC finishes its search and reaches a state beyond the last line. It is rejec
 without such a state, or reports a violated invariant. Every other ending raises `NoResult`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

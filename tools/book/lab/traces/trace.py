@@ -1,7 +1,5 @@
 """Reads a trace in the format of etcd's state_trace.go, and writes it as a TLA+ module."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Sequence

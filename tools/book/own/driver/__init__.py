@@ -1,7 +1,5 @@
 """The C++ driver, which runs a reader's Raft as a process until the tree has its own raftkv."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from weave import story

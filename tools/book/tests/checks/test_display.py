@@ -1,7 +1,5 @@
 """Tests the progress of a run on a terminal, and how its summary shortens logs."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from io import StringIO
 

@@ -1,7 +1,5 @@
 """The check `etcd-names`, against a small repository that imitates etcd's."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

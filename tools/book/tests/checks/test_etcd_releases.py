@@ -1,7 +1,5 @@
 """The comparison with older releases of etcd, on made-up Go files."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Callable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests how the check `readme` finds, runs and judges its commands, without a new system."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

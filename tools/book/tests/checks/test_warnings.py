@@ -1,7 +1,5 @@
 """Tests which checks fail on a compiler warning, and which compiler a sanitizer gets."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A row of the table of commands, and how it is run as a process."""
 
-from __future__ import annotations
-
 import os
 import pty
 import re

@@ -3,8 +3,6 @@
 The rows of one walkthrough run in order, in an empty folder that has its own practice/.
 """
 
-from __future__ import annotations
-
 from book.tests.cli.rows import Row
 
 EXERCISE = "channels/the-other-half"

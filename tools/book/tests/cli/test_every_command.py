@@ -1,7 +1,5 @@
 """The check `commands`: runs table.py, and requires a row for every command and switch."""
 
-from __future__ import annotations
-
 import os
 import random
 import re

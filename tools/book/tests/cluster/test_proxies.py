@@ -1,7 +1,5 @@
 """Requests to the book's own servers bypass a proxy, from Python and from child processes."""
 
-from __future__ import annotations
-
 import shutil
 import sys
 import threading

@@ -1,7 +1,5 @@
 """What `./book cluster` installs and builds before it starts the members."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Tests how the members' events are merged into one trace."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests the deadline of a build, and which of its output is shown."""
 
-from __future__ import annotations
-
 import shutil
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests the precompiled headers that all builds share."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Which modules a target links, and which linker links it."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from pathlib import Path

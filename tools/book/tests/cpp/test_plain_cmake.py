@@ -1,7 +1,5 @@
 """Tests what `cmake -S . -B b` chooses when a user runs it without ./book."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

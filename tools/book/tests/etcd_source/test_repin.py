@@ -1,7 +1,5 @@
 """`./book repin` and the digests of the check `etcd-names`, on a small book and repository."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A process that records progress repeatedly. test_exercises.py runs several at once."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any, cast

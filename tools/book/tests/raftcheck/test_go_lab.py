@@ -1,7 +1,5 @@
 """--go-lab, on the fixture in tools/raftcheck/tests/threaded and with the Go on the PATH."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 The members run stock etcd, so that these tests compile nothing.
 """
 
-from __future__ import annotations
-
 import os
 import signal
 import textwrap

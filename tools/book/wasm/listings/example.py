@@ -1,7 +1,5 @@
 """Selects the part of a chapter's story that joins its pack, for *Repair it*."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Selects the Fill exercises whose tests join a chapter's pack."""
 
-from __future__ import annotations
-
 import re
 
 from book.exercises import model, page

@@ -5,8 +5,6 @@ reader's object in front of a unity object would give wrong results, because the
 the unity object have inlined the original code.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Callable, Sequence

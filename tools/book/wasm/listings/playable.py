@@ -1,7 +1,5 @@
 """Selects the tests whose run a page may play when they fail: see recorded_run.cpp."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

@@ -1,8 +1,6 @@
 """Connects each API page with the rest of the book: links to the header's chapters and source, a
 list of its symbols, and links on the files and issues that its comments name."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 import tomllib

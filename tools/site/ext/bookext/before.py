@@ -9,8 +9,6 @@ The page's scripts hide the remaining lines. The attributes that are set here al
 player's height, so that the layout does not shift when the player loads.
 """
 
-from __future__ import annotations
-
 import re
 
 from book.scenes.drawing import Scene

@@ -5,8 +5,6 @@ As with the blocks "In etcd", only the HTML nests those sections, so the slides 
 an ordinary page.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from docutils import nodes

@@ -1,8 +1,6 @@
 """Typography for Chinese pages: a style sheet, emphasis without italics, and a glossary that is
 sorted by pinyin."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Finds the exercises whose answer is in the code on a slide."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

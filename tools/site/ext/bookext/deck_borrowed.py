@@ -3,8 +3,6 @@
 docs/contributing/directives.rst describes the directive, and lecture.py selects the slides.
 """
 
-from __future__ import annotations
-
 from docutils import nodes
 from docutils.parsers.rst import directives
 from sphinx import addnodes

@@ -3,8 +3,6 @@
 The code is formatted, so indentation is enough to find its definitions, blocks and statements.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

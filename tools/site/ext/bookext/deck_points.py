@@ -4,8 +4,6 @@ A list or a picture is a slide of its own. A paragraph is a *cue*: it captions t
 block, and its options select that block's lines.
 """
 
-from __future__ import annotations
-
 from typing import Any, ClassVar
 
 from docutils import nodes

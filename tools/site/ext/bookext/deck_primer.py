@@ -5,8 +5,6 @@ function. The prose goes into the notes, and `on-slide` directives state its poi
 shows an exercise or a fold, which contain the solutions.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from html import unescape

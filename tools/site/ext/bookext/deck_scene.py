@@ -1,7 +1,5 @@
 """Puts a run on a slide: as a cluster that plays, or as a message chart from its first line."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

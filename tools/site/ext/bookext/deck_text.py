@@ -4,8 +4,6 @@ Whatever decides the number of slides is measured in the English source, so that
 has the same slides.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """Divides a call path (`etcd-walk`) among slides."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

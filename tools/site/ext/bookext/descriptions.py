@@ -1,7 +1,5 @@
 """Gives every page its title, description and tags for search engines and link previews."""
 
-from __future__ import annotations
-
 import re
 import shutil
 from html import escape, unescape

@@ -6,8 +6,6 @@ API reference, the source, scripts, styles and the compiler. For an untranslated
 only the title, which the navigation needs.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import posixpath

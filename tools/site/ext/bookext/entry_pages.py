@@ -5,8 +5,6 @@ navigation needs, so Doxygen indexes only the few stages that the entry pages sh
 Tested by tools/site/ext/tests/test_entry_pages.py.
 """
 
-from __future__ import annotations
-
 import os
 import re
 

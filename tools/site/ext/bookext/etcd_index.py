@@ -1,7 +1,5 @@
 """The directive `etcd-index`, and the links from the reference pages to the chapters."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Callable, Iterator, Mapping
 from html import escape

@@ -3,8 +3,6 @@
 The index of etcd, the search and the links on the reference pages all come from `entries`.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

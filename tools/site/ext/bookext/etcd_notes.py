@@ -4,8 +4,6 @@ A table names the sections, because the section that links a function most often
 that only passes through the function.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections import defaultdict

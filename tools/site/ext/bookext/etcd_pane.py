@@ -4,8 +4,6 @@ Without etcd's source, nothing is added, and the links lead to GitHub. The scrip
 tools/site/static/pane. Tested by tools/site/ext/tests/test_etcd_pane.py.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from pathlib import Path

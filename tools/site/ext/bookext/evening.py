@@ -1,7 +1,5 @@
 """The directives of "Raft in an evening". The page docs/evening/NAME teaches evening/NAME."""
 
-from __future__ import annotations
-
 import json
 import re
 import textwrap

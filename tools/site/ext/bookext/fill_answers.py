@@ -3,8 +3,6 @@
 The lines of our code are those that a handout withholds. Tested by tests/test_write_it.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

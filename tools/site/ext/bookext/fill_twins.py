@@ -1,7 +1,5 @@
 """Finds the lines of etcd that do the work of a Fill exercise's functions: their Go twins."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """The directive `flag-list`: a table of etcd's flags, generated from the programs' flag table."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

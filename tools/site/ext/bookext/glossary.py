@@ -1,8 +1,6 @@
 """Puts an A to Z bar above the glossary, and exports the definitions for the pop-ups that
 tools/site/static/terms.js shows."""
 
-from __future__ import annotations
-
 import json
 import re
 from pathlib import Path

@@ -6,8 +6,6 @@ and the saved progress from the browser's storage. They take the routes and the 
 _static/outline.js, which all editions share, and the titles and addresses from the sidebar.
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -4,8 +4,6 @@ Only the HTML nests the content. In the doctree, the content stays among the chi
 section, so the slides, the search and the other readers of a section treat it as ordinary text.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from docutils import nodes

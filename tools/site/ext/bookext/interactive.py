@@ -4,8 +4,6 @@ The build draws the initial state of diagrams/recordings/NAME.json, which is all
 and readers without JavaScript get. tools/site/play/js/figures enables the controls in the browser.
 """
 
-from __future__ import annotations
-
 from html import escape
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """Exports the statements of all invariants for the pop-ups of tools/site/static/terms.js."""
 
-from __future__ import annotations
-
 import json
 from html import escape
 from pathlib import Path

@@ -3,8 +3,6 @@
 docs/contributing/directives.rst describes the directives, and slides.py writes the deck.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from functools import partial

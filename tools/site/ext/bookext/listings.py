@@ -6,8 +6,6 @@ which adds the buttons. Both go into the page's HTML, not into its doctree, so t
 the search do not get them. So does the reminder that `./book` runs in the repository's root.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

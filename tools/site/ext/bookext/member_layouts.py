@@ -1,7 +1,5 @@
 """The coordinates of the boxes and arrows in member_map.py, for wide and for narrow screens."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from weave.pages.words import N_

@@ -3,8 +3,6 @@
 docs/contributing/architecture.rst describes the same threads and queues.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 from html import escape

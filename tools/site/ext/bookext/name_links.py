@@ -7,8 +7,6 @@ A removed line is resolved at the previous stage. A page loads the script on fir
 if the site is being kept for offline reading. A handout links only what its pages print in full.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Records, while Sphinx reads a page, which definitions its listings use and which they show."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

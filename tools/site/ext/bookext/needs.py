@@ -1,7 +1,5 @@
 """The directive `needs`: a table of the Debian packages that `./book` installs."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from itertools import groupby
 from typing import Any

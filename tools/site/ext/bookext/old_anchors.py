@@ -4,8 +4,6 @@ Links from other sites and saved reading positions name those anchors. Each beco
 element at the start of the passage that now has its subject, so it needs no script.
 """
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 The rows are in tools/site/prompt/path.toml. Tested by tools/site/ext/tests/test_path_rows.py.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Adds the chapter's title to each link in a list of prerequisites."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

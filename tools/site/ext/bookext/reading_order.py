@@ -5,8 +5,6 @@ dozens, so one process would write all chapters while the others are idle. The p
 counts pages, would also hardly move during most of the reading.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from sphinx.application import Sphinx

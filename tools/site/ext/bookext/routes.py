@@ -1,7 +1,5 @@
 """The three reading routes through the book. This is the only place that lists their pages."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from book.exercises.steps import ONWARD

@@ -1,7 +1,5 @@
 """Pictures of cells and lanes: translates a description, and has tools/drawing draw it."""
 
-from __future__ import annotations
-
 import tomllib
 from pathlib import Path
 from typing import Any

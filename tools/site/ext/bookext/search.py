@@ -5,8 +5,6 @@ tools/site/static/search rank them in the browser. Each page's records are also 
 doctree, so that an incremental build extracts only the pages that it writes.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -3,8 +3,6 @@
 Tested by tools/site/ext/tests/test_speedups.py.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from typing import Any

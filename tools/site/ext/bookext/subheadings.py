@@ -1,7 +1,5 @@
 """A block "In etcd" cannot contain sections, so a labelled rubric serves as its subheading."""
 
-from __future__ import annotations
-
 from docutils import nodes
 
 

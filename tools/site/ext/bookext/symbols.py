@@ -1,7 +1,5 @@
 """Reads the symbols of an API page from the nodes that Breathe made."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from docutils import nodes

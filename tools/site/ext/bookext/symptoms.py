@@ -1,7 +1,5 @@
 """The entries of a chapter's *Symptoms*, the links to them, and the list of all entries."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ BOOK_TEXT_ONLY turns it on. The API reference, the source browser and the slides
 complete build that follows uses the same doctrees, so it does not read the chapters again.
 """
 
-from __future__ import annotations
-
 import os
 
 from docutils import nodes

@@ -1,7 +1,5 @@
 """Reduces a page to its title, so that a build can skip the page but list it in the navigation."""
 
-from __future__ import annotations
-
 import re
 
 TITLE = re.compile(r"^.+\n===+$", re.MULTILINE)

@@ -6,8 +6,6 @@ catalogue, as `./book translate` does, and marks outdated translations. The IDs 
 terms stay English, so that anchors are the same in all editions.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from types import SimpleNamespace
 from typing import Any

@@ -4,8 +4,6 @@ The marks, the links and the JSON for static/guide/write_it.js go into the page'
 doctree, so that the slides and the search do not get them.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -6,8 +6,6 @@ commands then only check the syntax, and it continues with the program of the un
 build. No stand-in is written to a build directory, so a later real build is not affected.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

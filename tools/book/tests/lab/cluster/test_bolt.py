@@ -1,7 +1,5 @@
 """The reader of bbolt files, on a file that the test lays out page by page."""
 
-from __future__ import annotations
-
 import struct
 
 import pytest

@@ -1,7 +1,5 @@
 """`./book endure` fails on a reported mismatch, and if the members compare nothing."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The fault `damage`: what it does to files, and which outcomes it accepts."""
 
-from __future__ import annotations
-
 import random
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests the option --faults of `./book endure`, the clients' histories, and crash detection."""
 
-from __future__ import annotations
-
 import http.client
 from types import SimpleNamespace
 

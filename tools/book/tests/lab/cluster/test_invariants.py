@@ -1,7 +1,5 @@
 """Each verification of a mixed cluster accepts correct data and reports wrong data."""
 
-from __future__ import annotations
-
 import pytest
 
 from book.lab.cluster import invariants

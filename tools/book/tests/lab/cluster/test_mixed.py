@@ -1,7 +1,5 @@
 """The options and command lines of clusters that mix etcd and raftetcd."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

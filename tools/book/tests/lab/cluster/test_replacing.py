@@ -1,7 +1,5 @@
 """Tests the replacement of a member that has lost its data directory."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

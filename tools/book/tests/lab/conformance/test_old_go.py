@@ -1,7 +1,5 @@
 """Tests that Debian 12's Go skips the comparisons with etcd instead of failing them."""
 
-from __future__ import annotations
-
 import pytest
 
 from book.common import process
