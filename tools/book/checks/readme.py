@@ -91,7 +91,8 @@ def jobs(machine: IsolatedDebian, logs: Path) -> Outcome:
     """The set-up of every other job works, and installs each program that its checks start. The
     jobs use copies of one system, so that none finds the packages of another."""
     clone = _clone(machine, machine.home / "book")
-    outcomes, prepared = [], {}
+    outcomes: list[Outcome] = []
+    prepared: dict[tuple[str, ...], IsolatedDebian] = {}  # by the commands of the set-up
     for job in workflows.jobs("book.yml", "all.yml", "simulate.yml"):
         set_up, prefix = tuple(job.set_up), job.prefix(clone)
         if set_up not in prepared:

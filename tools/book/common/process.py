@@ -224,7 +224,7 @@ class Talk:
             self._child.stdin.write(json.dumps(what).encode() + b"\n")
             self._child.stdin.flush()
             return json.loads(self._child.stdout.readline() or b"null")
-        except (BrokenPipeError, ValueError):
+        except BrokenPipeError, ValueError:
             return None
 
     def complaint(self) -> str:
