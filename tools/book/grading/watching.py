@@ -12,7 +12,10 @@ LAUNCHER = Path(__file__).with_name("launcher.py")
 MAX_SECONDS = 300  # the wall-clock limit for one exercise of one submission
 # Assembly is forbidden because it can embed files from the build tree, such as the mutants. This
 # variable adds options to clang's command line; with g++, only the source text is checked.
-NO_ASSEMBLY = {"CCC_OVERRIDE_OPTIONS": "+-fno-gnu-inline-asm +-Xclang +-fno-validate-pch"}
+# libstdc++'s <iostream> has a line of assembly if __ELF__ is defined.
+NO_ASSEMBLY = {
+    "CCC_OVERRIDE_OPTIONS": "+-fno-gnu-inline-asm +-U__ELF__ +-Xclang +-fno-validate-pch"
+}
 # The limits for a program and its children together, in bytes and CPU seconds.
 RUN_LIMITS = {"memory": memory.MAX_TEST_BYTES, "output": 1_000_000, "seconds": 40}
 

@@ -9,8 +9,12 @@ from types import SimpleNamespace
 
 import pytest
 
+from book.common import process
 from book.common.paths import ROOT
+from book.cpp import cmake
 from book.grading import node_build, sandbox
+from book.grading.watching import NO_ASSEMBLY
+from book.setup import gcc
 
 
 @pytest.fixture
@@ -28,6 +32,16 @@ def test_the_sandbox_compiles_with_the_gcc_on_the_path(bubblewrap):
     assert subprocess.check_output(command, text=True) == version.strip().split(".")[0]
 
 
+@pytest.mark.skipif(not cmake.quick_compiler(), reason="clang is not installed")
+def test_an_answer_may_include_every_standard_header_but_has_no_assembly(tmp_path):
+    def compiles(text):
+        (tmp_path / "a.cpp").write_text(text)
+        flags = [*gcc.compile_flags(cmake.QUICK), "-std=c++23", "-fsyntax-only"]
+        return process.run([cmake.QUICK, *flags, "a.cpp"], cwd=tmp_path, env=NO_ASSEMBLY).ok
+
+    assert compiles("#include <bits/stdc++.h>\n") and not compiles('asm(".globl a");\n')
+
+
 def test_a_project_gets_the_python_of_the_book(bubblewrap):
     project = SimpleNamespace(kind="python")
     mounts = [sandbox.Mount(ROOT / "examples", node_build.SANDBOX_DIR)]
@@ -37,11 +51,11 @@ def test_a_project_gets_the_python_of_the_book(bubblewrap):
 
 
 def test_ninja_can_call_cmake_by_its_real_path_in_the_sandbox(bubblewrap):
-    cmake = [os.path.realpath(shutil.which("cmake")), "--version"]
+    command = [os.path.realpath(shutil.which("cmake")), "--version"]
     inside = subprocess.check_output(
-        [*bubblewrap.cmake_command([], "/tmp", sandbox.RUN_LIMITS), *cmake], text=True
+        [*bubblewrap.cmake_command([], "/tmp", sandbox.RUN_LIMITS), *command], text=True
     )
-    assert inside == subprocess.check_output(cmake, text=True)
+    assert inside == subprocess.check_output(command, text=True)
 
 
 def test_a_project_can_run_the_node_on_the_path(bubblewrap):
