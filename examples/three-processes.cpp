@@ -73,7 +73,7 @@ class Example : public testing::Test {
     node.server = *server::Server::start(node.disk, options, node.store);
     story::settle();
     // The hooks are const, so they may be replaced as a whole, but not assigned to.
-    const server::Driver::Hooks* const place = &node.server->driver_->hooks_;
+    auto* const place = const_cast<server::Driver::Hooks*>(&node.server->driver_->hooks_);
     server::Driver::Hooks hooks = *place;
     hooks.send = [this](const Message& m) {
       const std::lock_guard lock(networkLock_);
