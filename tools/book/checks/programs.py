@@ -20,9 +20,11 @@ from book.checks import command, python_tests, registry, selection
 from book.checks.outcome import Check
 from book.common import modules
 from book.common.paths import in_repository
+from book.setup.needs import GROUPS
 
 STARTERS = re.compile(r"(sub)?process\.\w+")
 NAME = re.compile(r"[a-zA-Z][\w+.-]*")
+DECLARED = {name for group in GROUPS.values() for need in group for name in need.command.split("|")}
 NOT_PROGRAMS = {"member", "no-such-program-anywhere"}  # arguments of etcdctl, and a test's input
 
 
@@ -55,6 +57,12 @@ def sources_of(check: Check) -> set[Path]:
     return modules.dependency_files([module.__name__] if module else [])
 
 
+def required_by(check: Check, source: Path) -> frozenset[str]:
+    """A check imports more than it runs, such as the code of other checks. Of the programs in
+    imported modules, it therefore requires only those that needs.py does not declare at all."""
+    return started_by(source) - (set() if check.name in python_tests.SUITES else DECLARED)
+
+
 def main() -> int:
     parser = argparse.ArgumentParser()
     parser.add_argument("--only", action="append", default=[])
@@ -70,7 +78,7 @@ def main() -> int:
         name: f"{name} is not installed, but {in_repository(source)} starts it in {check.name}"
         for check in chosen
         for source in sorted(sources_of(check))
-        for name in started_by(source)
+        for name in required_by(check, source)
         if name not in given.provided and not shutil.which(name)
     }
     print("\n".join(missing.values()) or f"The programs of {len(chosen)} checks are installed.")
