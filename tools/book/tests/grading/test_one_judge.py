@@ -147,9 +147,10 @@ def test_the_handout_and_the_grader_agree(local_results, marks, student):
     result = json.loads(file.read_text())
     (marked,) = (test for test in result["tests"] if test["name"].startswith(name))
     done = local_results[student]
-    feedback, _, credit = marked["output"].partition(
-        "\nPartial credit: "
-    )  # only the grader has points
+    # Only the grader has points, and withholds marks.
+    output, request, _ = marked["output"].partition("\nAsk your teacher to review this mark: ")
+    feedback, _, credit = output.partition("\nPartial credit: ")
+    assert not request or file.parent.name == "withheld"
     assert done.stdout == feedback + "\n", done.stderr
     assert bool(credit) == (name == PREDICT and 0 < marked["score"] < marked["max_score"])
     assert message in done.stdout
