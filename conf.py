@@ -29,6 +29,7 @@ include_patterns = [
     "chapters/*.rst",
     "docs/*.rst",
     "docs/evening/*.rst",
+    "docs/functions/*.rst",
     "docs/parts/*.rst",
     "docs/reference/**",
     "docs/teaching/**",

@@ -25,6 +25,9 @@ LISTING = re.compile(
     rf"\.\. etcd-source::\s+(?:[\w.]+\s+)?{TARGET} *$(?P<without>(?:\n +\S.*)*)",
     re.M,
 )
+# A function page. Its branches and their deciding lines have line numbers without a file.
+FUNCTION = re.compile(rf"^\.\. etcd-function:: +[\w.]+ +{TARGET} *$", re.M)
+BRANCH = re.compile(r"^(?:\.\. branch::| +:deciding:)(.*)", re.M)
 NUMBERS = re.compile(r"(?<!\S)\d+(?:-\d+)?(?!\S)")
 NOTE_TABLE = re.compile(rf"""^\[["']{TARGET}["']\](?P<rows>.*(?:\n(?!\[).*)*)""", re.M)
 NOTE_NUMBERS = re.compile(r"""^ *["'][\w.]+ (\d+-\d+) """, re.M)
@@ -33,7 +36,7 @@ NOTE_NUMBERS = re.compile(r"""^ *["'][\w.]+ (\d+-\d+) """, re.M)
 @dataclass(frozen=True)
 class Reference:
     """`span` is the position in the file's text. A reference that is written as bare numbers, such
-    as `12-15`, takes its path from `parent`: a listing, or the heading of a table of notes."""
+    as `12-15`, takes its path from `parent`: a listing, a page's function, or a table of notes."""
 
     link: Link
     file: str
@@ -62,13 +65,16 @@ def in_text(text: str, file: str) -> Iterator[Reference]:
         except WeaveError as error:
             raise error.at(file, line) from None
 
-    for pattern in (NOTE_TABLE,) if file == NOTES else (ROLE, STEP, LISTING):
+    for pattern in (NOTE_TABLE,) if file == NOTES else (ROLE, STEP, LISTING, FUNCTION):
         for found in pattern.finditer(text):
             whole = at(found.span("target"))
             yield whole
             if pattern is NOTE_TABLE:
                 for numbers in NOTE_NUMBERS.finditer(text, *found.span("rows")):
                     yield at(numbers.span(1), whole.link)
-            for options in ("slide", "without") if pattern is LISTING else ():
-                for numbers in NUMBERS.finditer(text, *found.span(options)):
+            spans = [found.span("slide"), found.span("without")] if pattern is LISTING else []
+            if pattern is FUNCTION:
+                spans = [branch.span(1) for branch in BRANCH.finditer(text)]
+            for span in spans:
+                for numbers in NUMBERS.finditer(text, *span):
                     yield at(numbers.span(), whole.link)

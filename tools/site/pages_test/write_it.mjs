@@ -61,6 +61,18 @@ export async function checkWriteIt({ axe, ...tools }) {
     await visit(`${slug} shows its answer only on paper`, body, PHONE);
   }
 
+  await visit("a function's page closes the answer and its Go", async ({ page, go }) => {
+    await go("docs/functions/stepleader");
+    await unfold(page);
+    const closed = page.locator(`figure[data-answers="${ID}"]`);
+    const shown = () => closed.filter({ visible: true }).count();
+    ok(await shown());
+    await page.getByLabel("Write it yourself").check();
+    equal(await shown(), 0);
+    await page.locator(`.write-it-notice[data-exercise="${ID}"] a`).first().click();
+    await isInWindow(page, `#${ANCHOR}`);
+  });
+
   await visit("the only switch links to the exercise", async ({ page, go }) => {
     await go(CHAPTER);
     await page.getByLabel("Write it yourself").check();

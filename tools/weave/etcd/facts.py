@@ -55,7 +55,10 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
                 raise error.at(file, role.line) from None
             yield Fact(("link", str(link), *links.names(role.title)), file, role.line)
     for directive in page.directives:
-        if directive.name == "etcd-source":
+        if directive.name == "etcd-function":
+            name, _, target = directive.argument.partition(" ")
+            yield Fact(("function", target, name), file, directive.line)
+        elif directive.name == "etcd-source":
             try:
                 shown = listing.parse(directive.argument, directive.options.get("without", ""))
             except WeaveError as error:

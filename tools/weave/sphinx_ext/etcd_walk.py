@@ -58,7 +58,6 @@ class WalkDirective(base.WeaveDirective):
             link = nodes.reference("", "", nodes.literal("", step.function), refuri=step.link.url)
             content = self.inline(step.text, "step of a call path")
             content.append(base.raw(f' <span class="walk-location">{step.link.location}</span>'))
-            lists[-1] += nodes.list_item(
-                "", nodes.paragraph("", "", link, nodes.Text(" "), *content)
-            )
+            text = nodes.paragraph("", "", link, nodes.Text(" "), *content)
+            lists[-1] += nodes.list_item("", text, function=(step.link.path, step.function))
         return box

@@ -150,7 +150,7 @@
 
   function start() {
     const isPhone = matchMedia("(max-width: 46em)").matches;
-    for (const figure of document.querySelectorAll("figure.excerpt")) {
+    for (const figure of document.querySelectorAll("figure.excerpt:has(> figcaption)")) {
       wireTabs(figure);
       wireComments(figure);
       wireCopy(figure);

@@ -16,6 +16,7 @@ OLD = [f"statement{number}()" for number in range(1, 21)]
 SHIFTED = ["added()", "added()", *OLD]
 EDITED = [*SHIFTED[:6], "other()", *SHIFTED[7:]]  # replaces line 5 of OLD
 PAGE, CATALOGUE = "chapters/a.rst", "locale/zh_CN/chapters/a.po"
+FUNCTION = "docs/functions/node-run.rst"
 # {N} is the number of the line that is line N in OLD.
 BOOK = {
     PAGE: """See :etcd:`a
@@ -49,6 +50,15 @@ branch <{file}#L{4}-L{6}>`, :etcd:`{file}` and :etcd:`a call <{file}#L{12}>`.
      step {file}#L{15}-L{16} via f: Waits 5 seconds.
 """,
     CATALOGUE: 'msgid ":etcd:`a <{file}#L{4}-L{6}>`"\nmsgstr "见:etcd:`甲 <{file}#L{4}-L{6}>`"\n',
+    FUNCTION: """.. etcd-function:: node.run {file}#L{17}-L{20}
+
+.. branch:: {17}-{18}
+   :deciding: {17} {18}
+
+   Waits 5 seconds.
+
+.. branch:: {19}-{20}
+""",
     references.NOTES: '["{file}"]\n"node.run {5}-{5} 1-2 votes" = "a#step-1-2"\n',
 }
 USES_OF_LINE_5 = {f"{PAGE}:{line}" for line in (2, 13, 15, 20, 28)} | {f"{references.NOTES}:2"}
@@ -152,6 +162,12 @@ def test_without_write_the_drift_is_only_reported(project, capsys):
     assert "node.go#L5 changed; now node.go#L7\n    -statement5()\n    +other()\n" in report
     assert f"v1 -> {project.git('rev-parse', 'HEAD')[:12]}" in report
     assert project.texts(facts.RECORD, repin.PINS) == before
+
+
+def test_a_changed_branch_of_a_function_page_is_reported(project, capsys):
+    project.release([*OLD[:18], "other()", *OLD[19:]])
+    repin.run(project.root, {"raft": "v2"}, False, [])
+    assert places(capsys.readouterr().out) == {f"{FUNCTION}:1", f"{FUNCTION}:8"}
 
 
 def test_changed_text_fails_until_each_range_is_accepted(project):

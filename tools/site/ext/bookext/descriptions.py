@@ -78,7 +78,8 @@ def _add_tags(
     else:
         title = _plain(context.get("title", ""))
         text = description(context.get("body", ""), metatags)
-        if pagename.startswith("chapters/") and not re.search("(?<![a-z])etcd", title + site):
+        is_walkthrough = pagename.startswith(("chapters/", "docs/functions/"))
+        if is_walkthrough and not re.search("(?<![a-z])etcd", title + site):
             context["full_title"] = _("{title} - etcd internals - {site}", title=title, site=site)
     added = tags(title or site, text, site, app.config.book_url)
     if pagename in UNLISTED:

@@ -10,7 +10,7 @@ from docutils import nodes
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from bookext import etcd_mentions
+from bookext import etcd_mentions, function_pages, functions
 from bookext.etcd_mentions import Location, Name
 from bookext.nodes import raw
 from weave.etcd import links, origins, releases
@@ -22,6 +22,7 @@ INDEX = "docs/etcd-index"
 LINKING_PAGES = tuple(f"docs/reference/{page}" for page in ("flags", "metrics", "messages"))
 KINDS = ("functions", "messages", "errors", "flags", "metrics")
 Address = Callable[[Location], str]
+Pages = Mapping[Name, str]  # the HTML of the links to the function pages
 
 
 class EtcdIndex(SphinxDirective):
@@ -83,15 +84,15 @@ def _list(
     entries: dict[Name, list[Location]],
     names: list[Name],
     address: Address,
-    programs: Mapping[str, str],
+    mark: Callable[[Name], str],
 ) -> str:
     names = sorted(names, key=lambda name: (_sort_key(name), name))
-    rows = (_row(name, entries[name], address, _mark(name, programs)) for name in names)
+    rows = (_row(name, entries[name], address, mark(name)) for name in names)
     return f"<ul>{''.join(rows)}</ul>"
 
 
 def _by_file(
-    entries: dict[Name, list[Location]], names: list[Name], address: Address
+    entries: dict[Name, list[Location]], names: list[Name], address: Address, pages: Pages
 ) -> Iterator[str]:
     """Yields a fold for each package. The Raft library comes first, as in the book."""
     names = sorted(
@@ -102,18 +103,22 @@ def _by_file(
         yield f'<details><summary id="{nodes.make_id(package)}">{package}</summary>'
         for path, group in groupby(declared, lambda name: name.path):
             yield f'<h3><a href="{links.Link(path).url}">{posixpath.basename(path)}</a></h3>'
-            yield _list(entries, list(group), address, {})
+            yield _list(entries, list(group), address, lambda name: pages.get(name, ""))
         yield "</details>"
 
 
 def html(
-    entries: dict[Name, list[Location]], group: str, address: Address, programs: Mapping[str, str]
+    entries: dict[Name, list[Location]],
+    group: str,
+    address: Address,
+    programs: Mapping[str, str],
+    pages: Pages | None = None,
 ) -> str:
     names = [name for name in entries if f"{name.kind}s" == group]
     if group == "functions":
-        body = "\n".join(_by_file(entries, names, address))
+        body = "\n".join(_by_file(entries, names, address, pages or {}))
     else:
-        body = _list(entries, names, address, programs)
+        body = _list(entries, names, address, lambda name: _mark(name, programs))
     return f'<div class="etcd-index is-{group}">{body}</div>'
 
 
@@ -151,9 +156,13 @@ def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
 
     entries = etcd_mentions.entries(app.env)
     link_literals(doctree, entries, address)
+    pages = {
+        Name("function", one.name, one.link.path): function_pages.link(app, page, one)
+        for one in functions.explained(app.env)
+    }
     for box in list(doctree.findall(nodes.container)):
         if "etcd_index" in box:
-            box.replace_self(raw(html(entries, box["etcd_index"], address, box["programs"])))
+            box.replace_self(raw(html(entries, box["etcd_index"], address, box["programs"], pages)))
 
 
 def _outdated(app: Sphinx, env: Any) -> list[str]:

@@ -1,12 +1,13 @@
 """The source pane's notes: the section that explains some lines of etcd, and their C++ counterpart.
 
 A table names the sections, because the section that links a function most often is frequently one
-that only passes through the function.
+that only passes through the function. A function that has its own page takes its notes from there.
 """
 
 import re
 import tomllib
 from collections import defaultdict
+from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from functools import cached_property
 from itertools import pairwise
@@ -16,7 +17,7 @@ from typing import Any
 from docutils import nodes
 from sphinx.application import Sphinx
 
-from bookext import etcd_mentions
+from bookext import etcd_mentions, functions
 from bookext.subheadings import divided
 from weave.cpp.symbols import Symbol
 from weave.errors import WeaveError
@@ -35,7 +36,9 @@ class Part:
     lines: files.Declaration
     branch: str = ""
     section: str = ""  # CHAPTER#ANCHOR
-    ours: str = ""  # the qualified name of our function, if it is not named like etcd's
+    ours: str = ""  # the qualified names of our functions, unless one is named like etcd's
+    page: str = ""  # PAGE#ANCHOR of the branch on its function's page
+    text: str = ""  # the branch's commentary there
 
 
 def table(root: Path) -> dict[str, dict[str, str]]:
@@ -47,10 +50,20 @@ def _error(problem: str) -> WeaveError:
     return WeaveError(TABLE, None, problem, "correct or delete the row")
 
 
-def parts(file: files.File, rows: dict[str, str]) -> list[Part]:
-    """Returns the parts that the rows name, and all other declarations, in the file's order."""
+def _branch(function: functions.Function, branch: functions.Branch) -> Part:
+    lines = files.Declaration(function.name, branch.link.first, branch.link.last, is_type=False)
+    page = f"{function.page}#{branch.anchor}"
+    return Part(lines, branch.heading, branch.step, " ".join(branch.ours), page, branch.text)
+
+
+def parts(
+    file: files.File, rows: dict[str, str], explained: Iterable[functions.Function] = ()
+) -> list[Part]:
+    """Returns the parts that the rows and the function pages name, and all other declarations, in
+    the file's order."""
     declared = {one.name: one for one in file.declarations()}
-    found = []
+    here = [function for function in explained if function.link.path == file.path]
+    found = [_branch(function, branch) for function in here for branch in function.branches]
     for key, value in rows.items():
         match = KEY.fullmatch(key)
         if not match or match["name"] not in declared:
@@ -130,8 +143,12 @@ class Notes:
     def of(self, file: files.File) -> list[dict[str, Any]]:
         """Returns a note for each part that has a section or a counterpart."""
         notes = []
-        for part in parts(file, self.table.get(file.path, {})):
+        for part in parts(file, self.table.get(file.path, {}), functions.explained(self._env)):
             found = {"section": self._section(part), "ours": self._ours(file.path, part)}
+            if part.page:
+                page, _hash, anchor = part.page.partition("#")
+                url = f"{self._builder.get_target_uri(page)}#{anchor}"
+                found["page"] = {"url": url, "text": part.text}
             if any(found.values()):
                 lines = part.lines
                 name = " · ".join(filter(None, (lines.name, part.branch)))
@@ -159,13 +176,14 @@ class Notes:
         return {"url": url, "text": f"{number} · {heading}"}
 
     def _ours(self, path: str, part: Part) -> dict[str, str] | None:
-        last_name = re.split("[.:]", part.ours or part.lines.name)[-1]
+        ours = part.ours.partition(" ")[0]
+        last_name = re.split("[.:]", ours or part.lines.name)[-1]
         candidates = self._symbols[last_name.lower(), part.lines.is_type]
-        if part.ours:
-            symbol = next((one for one in candidates if one.qualified == part.ours), None)
+        if ours:
+            symbol = next((one for one in candidates if one.qualified == ours), None)
             if not symbol:
-                raise _error(f"our code does not define {part.ours}")
-        elif not (symbol := counterpart(path, part.lines.name, candidates)):
+                raise _error(f"our code does not define {ours}")
+        elif part.page or not (symbol := counterpart(path, part.lines.name, candidates)):
             return None
         url = base.stage_uri(self._builder, "index", self._stage, symbol.file, symbol.line)
         return {"url": url, "text": symbol.qualified}

@@ -6,6 +6,7 @@ from typing import NamedTuple
 
 from bookext.etcd_notes import Part
 from bookext.fill_answers import FIGURE, Answer, data
+from bookext.functions import Function
 
 SECTION = re.compile(r'(?=<section [^>]*>\s*(?:<span id="[^"]*"></span>\s*)*<h\d)')
 
@@ -51,7 +52,7 @@ def find(answer: Answer, body: str, parts: Sequence[tuple[str, Part]]) -> list[L
         [
             lines
             for lines, part in located
-            if part.ours == symbol.qualified
+            if symbol.qualified in part.ours.split()
             or part.lines.name.rpartition(".")[2].lower() == symbol.name.lower()
         ]
         for symbol in answer.symbols
@@ -64,6 +65,17 @@ def find(answer: Answer, body: str, parts: Sequence[tuple[str, Part]]) -> list[L
         found |= {*listed(steps), *(lines for lines, part in located if part.section in anchors)}
         found |= {lines for lines in listed(body) if lines.are_linked_from(steps)}
     return _merged(sorted(found))
+
+
+def of_function(answer: Answer, function: Function) -> list[Lines]:
+    """Returns the branches that name one of the answer's functions. If that function also has the
+    name of etcd's function, all branches are its twins."""
+    asked = {symbol.qualified for symbol in answer.symbols}
+    branches = [branch for branch in function.branches if asked & {*branch.ours}]
+    name = function.name.rpartition(".")[2].lower()
+    if branches and any(symbol.name.lower() == name for symbol in answer.symbols):
+        branches = function.branches
+    return _merged([Lines(one.link.path, one.link.first, one.link.last) for one in branches])
 
 
 def _merged(ranges: list[Lines]) -> list[Lines]:

@@ -44,7 +44,7 @@ class Target:
     fills: tuple[Fill, ...]  # the exercises that the definition answers
 
 
-def _holes() -> Iterator[tuple[str, Fill]]:
+def holes() -> Iterator[tuple[str, Fill]]:
     """Yields the name of each function that a chapter's exercise asks for, with a leading `::`."""
     story = base.history().story
     for chapter in story.chapters:
@@ -75,8 +75,8 @@ def choose_targets(app: Sphinx, env: BuildEnvironment) -> list[str]:
         for symbol, listing in data["names"].listings:
             shown[symbol.file, symbol.qualified, symbol.args].append(listing)
     is_handout = app.config.weave_withheld is not None
-    holes = list(_holes()) if pages and not is_handout else []
-    endings = tuple(name for name, _fill in holes)
+    wanted = list(holes()) if pages and not is_handout else []
+    endings = tuple(name for name, _fill in wanted)
     changed = []
     for page, data in pages.items():
         targets = {}
@@ -84,7 +84,7 @@ def choose_targets(app: Sphinx, env: BuildEnvironment) -> list[str]:
             listings = shown[use.symbol.file, use.symbol.qualified, use.symbol.args]
             if not is_handout:
                 asked = [f"::{name}" for name in use.functions if f"::{name}".endswith(endings)]
-                fills = tuple(fill for one in asked for name, fill in holes if one.endswith(name))
+                fills = tuple(fill for one in asked for name, fill in wanted if one.endswith(name))
                 targets[version] = Target(_explaining(listings, page, version, use), fills)
             # Any code that a handout does not print may be the answer to a later sheet.
             elif whole := [one for one in listings if one.is_whole and one.version == version]:

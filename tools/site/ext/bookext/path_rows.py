@@ -12,7 +12,7 @@ from sphinx.application import Sphinx
 
 from book.common.refusal import Refusal
 from book.cpp import probes
-from bookext import entry_pages, etcd_notes, play
+from bookext import entry_pages, etcd_notes, functions, play
 from weave.errors import WeaveError
 from weave.etcd import files, links
 from weave.files import write_if_changed
@@ -51,12 +51,29 @@ def etcd_link(row: probes.Row, notes: NoteTable, source: Mapping[str, str]) -> d
     return {"url": links.Link(path, first, last).url, "text": match["name"]}
 
 
+def _page_links(app: Sphinx, row: probes.Row) -> tuple[str, dict[str, Any]]:
+    """If the row's function has a page, returns the section of its branch, and the two links."""
+    path, _space, key = row.etcd.partition(" ")
+    name, _hash, anchor = key.partition("#")
+    if not (function := functions.find(app.env, path, name)):
+        return "", {}
+    branch = next((one for one in function.branches if one.anchor == anchor), None)
+    if anchor and not branch:
+        raise _error(row, f"{function.page} has no branch {anchor}")
+    url = app.builder.get_target_uri(function.page) + (f"#{anchor}" if branch else "")
+    return branch.step if branch else "", {
+        "etcd": {"url": (branch or function).link.url, "text": name},
+        "page": {"url": url, "text": branch.heading if branch else name},
+    }
+
+
 def _links(
     app: Sphinx, row: probes.Row, notes: etcd_notes.Notes, shown: list[str]
 ) -> dict[str, Any]:
     """A section's address is relative to the edition, and a function's to the English site."""
-    found: dict[str, Any] = {}
-    for key, name in (("section", section_of(row, notes.table)), ("why", row.why)):
+    step, found = _page_links(app, row)
+    section = row.section or step or section_of(row, notes.table)
+    for key, name in (("section", section), ("why", row.why)):
         found[key] = name and notes.section(name)
         if name and not found[key]:
             raise _error(row, f"the book has no section {name}")
@@ -65,7 +82,7 @@ def _links(
         symbol = probes.symbol_of(row, base.history().index(stage))
         url = base.stage_uri(app.builder, "index", stage, symbol.file, symbol.line)
         found["ours"] = {"url": url, "text": "::".join(symbol.qualified.split("::")[-2:])}
-    if row.etcd:
+    if row.etcd and "page" not in found:
         if row.etcd.split()[0] not in shown:
             raise _error(row, "the source pane lacks this file, because no page links to it")
         found["etcd"] = etcd_link(row, notes.table, app.config.weave_etcd_source)

@@ -41,7 +41,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         "docs/alternatives",
         "docs/where-next",
     )
-    source = ["docs/etcd-map"]
+    source = ["docs/functions/index", "docs/etcd-map"]
     for part in story.parts:
         source.append(part_page(part.number))
         source += [f"chapters/{c.slug}" for c in story.chapters if c.part == part.number]
@@ -62,7 +62,7 @@ def routes(story: Story) -> tuple[Route, ...]:
         Route(
             "source",
             N_("Read etcd’s source"),
-            N_("The whole book"),
+            N_("Function by function, or the whole book"),
             (*source, "docs/where-next"),
         ),
         Route("operate", N_("Operate etcd"), N_("Quorums, disks, members and backups"), operate),

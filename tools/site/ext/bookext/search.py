@@ -16,7 +16,7 @@ from sphinx import addnodes
 from sphinx.application import Sphinx
 from sphinx.util.docutils import SphinxDirective
 
-from bookext import etcd_mentions, symbols, symptoms
+from bookext import etcd_mentions, functions, symbols, symptoms
 from bookext.subheadings import divided
 from weave.etcd import origins
 from weave.files import GENERATED, write_if_changed
@@ -42,6 +42,7 @@ SKIPPED = (
 SKIPPED_CLASSES = {
     *("answer", "hint", "solution", "for-teachers", "on-slide"),
     *("toctree-wrapper", "api-index", "api-contents", "chapter-needs", "our-servers"),
+    *("function-place", "function-branches", "branch-links", "function-paths"),
 }
 PASSAGES = (nodes.paragraph, nodes.literal_block, nodes.row, nodes.definition_list_item)
 # The pages outside the chapters that teach Raft.
@@ -165,7 +166,11 @@ def synonyms(app: Sphinx) -> list[list[str]]:
 
 
 def names(app: Sphinx) -> Iterator[Record]:
-    """Yields the index of etcd for names.js. Of equal names, the most widely used comes first."""
+    """Yields the index of etcd for names.js. Of equal names, a function with its own page comes
+    first, and then the most widely used."""
+    for function in functions.explained(app.env):
+        spellings = {function.name, function.name.rpartition(".")[2]}
+        yield {"places": [app.builder.get_target_uri(function.page)], "names": sorted(spellings)}
     entries = etcd_mentions.entries(app.env, all_flags=True)
     for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
         record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}
@@ -202,6 +207,8 @@ def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
         found = records(docname, app.env.titles[docname].astext(), url, doctree)
         if tasks := app.env.metadata[docname].get("tasks"):
             found[0].update(kind="manual", terms=tasks)
+        if functions.of_page(app.env, docname):
+            found[0].update(isFunction=True, label=_("whole function"))
         folder, _slash, name = docname.rpartition("/")
         if folder == MANUAL and (tasks or name in MANUAL_WITHOUT_TERMS):
             found[0].update(ours=True, label=_("this book’s servers, not etcd"))

@@ -1,4 +1,4 @@
-"""Prepares a chapter for the choice "Write it yourself".
+"""Prepares the chapters and the function pages for the choice "Write it yourself".
 
 The marks, the links and the JSON for static/guide/write_it.js go into the page's HTML, not into its
 doctree, so that the slides and the search do not get them.
@@ -15,7 +15,7 @@ from docutils import nodes
 from sphinx.application import Sphinx
 
 from book.exercises import model
-from bookext import etcd_notes, fill_twins
+from bookext import etcd_notes, fill_twins, functions, name_links
 from bookext.fill_answers import (
     FIGURE,
     Answer,
@@ -34,7 +34,7 @@ from weave.sphinx_ext import base
 EXERCISE = '<article class="exercise"'
 
 
-def _listing(figure: str, answers: list[Answer]) -> str:
+def _listing(figure: str, answers: list[Answer], has_links: bool = True) -> str:
     """Marks a listing of our code, and links it to the exercises that it answers."""
     if not data(figure, "stage"):
         return figure
@@ -42,7 +42,7 @@ def _listing(figure: str, answers: list[Answer]) -> str:
     links = "".join(
         f'<a class="write-it-link" href="#{answer.task.anchor}">{_("Write it yourself")}</a>'
         for answer in answers
-        if f'data-answers="{answer.exercise.id}"' in figure
+        if has_links and f'data-answers="{answer.exercise.id}"' in figure
     )
     return figure.replace("</figcaption>", f"{links}</figcaption>", 1)
 
@@ -54,10 +54,14 @@ def _etcd_parts(app: Sphinx, slug: str, body: str) -> Iterator[tuple[str, etcd_n
     table = etcd_notes.table(Path(app.srcdir))
     paths = {lines.path for lines in fill_twins.listed(body)}
     paths |= {path for path in table for row in table[path].values() if row.startswith(f"{slug}#")}
+    explained = list(functions.explained(app.env))
+    branches = (branch for function in explained for branch in function.branches)
+    paths |= {branch.link.path for branch in branches if branch.step.startswith(f"{slug}#")}
     for path in paths:
         with suppress(WeaveError):  # etcd_pane.py reports it
             file = files.read(app.config.weave_etcd_source, path)
-            yield from ((path, part) for part in etcd_notes.parts(file, table.get(path, {})))
+            parts = etcd_notes.parts(file, table.get(path, {}), explained)
+            yield from ((path, part) for part in parts)
 
 
 def _mark_others(text: str, answer: Answer, twins: list[fill_twins.Lines], doctree: Any) -> str:
@@ -77,9 +81,39 @@ def _mark_others(text: str, answer: Answer, twins: list[fill_twins.Lines], doctr
     return mark_quotations(FIGURE.sub(mark, text), answer)
 
 
+def _fill_data(answer: Answer, twins: list[fill_twins.Lines]) -> dict[str, Any]:
+    return {
+        "anchor": answer.task.anchor,
+        "names": [symbol.name for symbol in answer.symbols],
+        "stage": answer.stage.name,
+        "files": answer.files,
+        "twins": twins,
+    }
+
+
+def _mark_function(app: Sphinx, function: functions.Function, context: dict[str, Any]) -> None:
+    """The exercises are in the chapters, so each entry of `fills` also has its page's address."""
+    ours = [f"::{name}" for branch in function.branches for name in branch.ours]
+    found = (fill for hole, fill in name_links.holes() if any(one.endswith(hole) for one in ours))
+    asked = list(dict.fromkeys(found))
+    history, text, fills = base.history(), context["body"], {}
+    answers = [Answer(model.load(history.root / "exercises" / one.id), history) for one in asked]
+    text = FIGURE.sub(lambda figure: _listing(figure[0], answers, has_links=False), text)
+    for answer, fill in zip(answers, asked, strict=True):
+        if twins := fill_twins.of_function(answer, function):
+            text = _mark_others(text, answer, twins, nodes.Element())
+            address = app.builder.get_relative_uri(function.page, fill.page)
+            fills[answer.exercise.id] = _fill_data(answer, twins) | {"page": address}
+    if fills:
+        app.add_css_file("guide/write_it.css", priority=900)
+        context.update(body=text, fills=json.dumps(fills))
+
+
 def add_to_page(
     app: Sphinx, page: str, _template: str, context: dict[str, Any], doctree: Any
 ) -> None:
+    if function := functions.of_page(app.env, page):
+        _mark_function(app, function, context)
     chapter, history = base.chapter_of(page), base.history()
     text, tag, exercises = context.get("body", "").partition(EXERCISE)
     if chapter is None or app.config.weave_withheld is not None:
@@ -97,13 +131,7 @@ def add_to_page(
         twins = fill_twins.find(answer, text, parts)
         text = _mark_others(text, answer, twins, doctree)
         text = mark_attempts(text, answer, attempts.of_chapter(history, chapter.slug))
-        fills[answer.exercise.id] = {
-            "anchor": answer.task.anchor,
-            "names": [symbol.name for symbol in answer.symbols],
-            "stage": answer.stage.name,
-            "files": answer.files,
-            "twins": twins,
-        }
+        fills[answer.exercise.id] = _fill_data(answer, twins)
     context.update(body=text + tag + exercises, fills=json.dumps(fills))
 
 

@@ -29,8 +29,8 @@
   }
 
   function linkTo(id) {
-    const { anchor, article } = fills[id];
-    return make("a", { href: `#${anchor}` }, article.querySelector("h3").textContent);
+    const { page = "", anchor, article } = fills[id];
+    return make("a", { href: `${page}#${anchor}` }, article.querySelector("h3").textContent);
   }
 
   /** Puts a notice before `element`, which is visible while the exercise's answer is closed. */
@@ -76,14 +76,17 @@
 
   /** Adds an exercise's notices, and its two places. Without a listing, the exercise stays. */
   function prepare(id, fill) {
-    fill.article = document.getElementById(fill.anchor);
+    // On a function's page, a detached element holds the state of a chapter's exercise.
+    fill.article = fill.page
+      ? make("article", {}, make("h3", {}, fill.names.join(", ")))
+      : document.getElementById(fill.anchor);
     const mark = `[data-answers="${id}"]`;
     const figures = all(`figure.excerpt:is(${mark}, :has(.x-line${mark}))`);
     // A function that grows can be written only after its last version.
     const version = figures.findLast((one) => one.matches(".x-version"));
     const attempt = version ? null : figures.find((one) => one.matches(".x-attempt"));
     const listing = attempt ?? mainListing(figures, fill.stage) ?? version;
-    if (listing) {
+    if (listing && !fill.page) {
       const [before, after] = _("The exercise “{exercise}” is at its step.").split("{exercise}");
       fill.home = make("p", { className: "write-it-moved" }, before, linkTo(id), after);
       fill.step = make("div", { className: "write-it-step" });
@@ -205,12 +208,12 @@
     const box = make("input", { type: "checkbox", autocomplete: "off", onchange: toggle });
     const title = _("Puts each Fill exercise in place of its answer, in every chapter");
     const label = make("label", { title }, box, _("Write it yourself:"));
-    const links = Object.values(fills).map(({ anchor, names }) =>
-      make("a", { href: `#${anchor}` }, names.join(", ")),
+    const links = Object.values(fills).map(({ page = "", anchor, names }) =>
+      make("a", { href: `${page}#${anchor}` }, names.join(", ")),
     );
     const tasks = links.length ? links : [_("nothing to write in this chapter")];
     const line = make("span", { className: "write-it-switch" }, label, ...tasks);
-    document.querySelector(".chapter-number").append(line);
+    document.querySelector(".chapter-number, .function-place").append(line);
   }
 
   function start() {

@@ -46,6 +46,13 @@
     );
   }
 
+  /** Returns a branch's commentary from its function's page. Backquotes enclose code. */
+  function commentary({ url, text }) {
+    const parts = text.split("`").map((part, at) => (at % 2 ? make("code", {}, part) : part));
+    const link = make("a", { href: new URL(url, edition) }, _("whole function"));
+    return make("p", { className: "etcd-commentary" }, ...parts, " ", link);
+  }
+
   /** Returns what an older release has of a function, linked to its lines there. */
   function verdict({ release, word, url }) {
     const words = {
@@ -148,6 +155,7 @@
       for (const declaration of globalThis.BOOK_ETCD_NOTES?.[path] ?? []) {
         const rows = this.#rows.slice(declaration.first - 1, declaration.last);
         const group = make("div", {}, note(path, declaration));
+        if (declaration.page) group.append(commentary(declaration.page));
         rows[0].before(group);
         group.append(...rows);
       }

@@ -294,7 +294,8 @@
     /**
      * Moves the entries of a pasted line, and the sections that explain an exact name or message,
      * to the front. A chapter stays first if the query is its subject: a part of its title, or an
-     * ordinary word among its terms that it also uses as a name.
+     * ordinary word among its terms that it also uses as a name. A function's own page precedes
+     * even that chapter, unless the function's name is an ordinary word.
      */
     withExactFirst(query, hits) {
       const found = this.pasted.find(query);
@@ -313,16 +314,20 @@
         const symptom = this.symptoms.get(address);
         const section = symptom ?? entry.sections.find(({ source }) => source.anchor === anchor);
         const hit = { section: section ?? entry.sections[0], anchor, tokens: wanted };
+        if (!anchor) hit.isTitle = entry.record.isFunction;
         if (symptom) exact.set(symptom, { ...hit, isTitle: true });
         else if (!exact.has(entry)) exact.set(entry, hit);
       }
       const top = hits[0]?.section.entry;
       const phrase = spaced(tokens(query));
+      const isWord = /^[a-z ]+$/.test(query.trim());
+      const hasOwnPage = [...exact.keys()].some(({ record }) => record?.isFunction);
       const isSubject =
         !found.length &&
+        (isWord || !hasOwnPage) &&
         !query.trim().startsWith("-") &&
         top?.names.has(phrase) &&
-        (top.title.includes(phrase) || (/^[a-z ]+$/.test(query.trim()) && exact.has(top)));
+        (top.title.includes(phrase) || (isWord && exact.has(top)));
       const first = isSubject ? [exact.get(top) ?? hits[0]] : [];
       const named = [...exact.values()].slice(0, MAX_EXACT);
       const all = [...first, ...named, ...this.notedSections(query), ...hits];

@@ -87,12 +87,13 @@ function sentenceOf({ values, marks }, says) {
   return among(translated(says), blanks);
 }
 
-function functionsOf({ ours, etcd, differs, why }) {
+function functionsOf({ ours, etcd, page, differs, why }) {
   const { edition, site } = globalThis.BOOK_PATH;
   const code = ({ text }) => make("code", {}, text);
   const parts = [
     ours && make("span", {}, link(ours, site, code(ours), { title: null })),
     etcd && make("span", {}, "etcd: ", make("a", { href: etcd.url }, code(etcd))),
+    page && make("span", {}, link(page, edition, _("whole function"))),
     why &&
       make(
         "span",

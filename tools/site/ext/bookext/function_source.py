@@ -1,0 +1,78 @@
+"""The parts of a function page that come from etcd's source: the Go, and the log lines."""
+
+import re
+from collections.abc import Iterable, Iterator
+from dataclasses import dataclass
+from itertools import groupby
+
+from bookext import symptoms
+from bookext.functions import Branch, Function
+from weave.errors import WeaveError
+from weave.etcd import files, origins
+from weave.pages.words import _
+
+LONG_COMMENT_LINES = 15  # a comment of this length is folded
+LOG_CALL = re.compile(r'\.(Debug|Info|Warn|Error|Fatal|Panic)(?:ing)?f?\(\s*"((?:\\.|[^"\\])+)"')
+FORMAT_VERB = re.compile(r"%[+#.\d]*[a-zA-Z]")
+
+
+@dataclass(frozen=True)
+class LogLine:
+    level: str
+    message: str  # with an ellipsis for each value
+    branch: Branch
+
+    def symptom(self, entries: Iterable[symptoms.Entry]) -> symptoms.Entry | None:
+        """An entry may quote only a part of the message, or fill in its values."""
+
+        def is_quoted_by(quoted: str) -> bool:
+            return _contains(self.message, quoted) or _contains(quoted, self.message)
+
+        return next((one for one in entries if any(map(is_quoted_by, one.messages))), None)
+
+
+def _contains(text: str, message: str) -> bool:
+    parts = origins.fixed_parts(message)
+    return len(" ".join(parts).split()) > 2 and all(part in text for part in parts)
+
+
+def check(function: Function, file: files.File) -> None:
+    """Raises an error unless the page's range is the whole function."""
+    found = [(one.first, one.last) for one in file.declarations() if one.name == function.name]
+    if found != [(function.link.first, function.link.last)]:
+        place = "at lines {}-{}".format(*found[0]) if found else "not in that file"
+        problem = f"{function.name} is {place}"
+        raise WeaveError(f"{function.page}.rst", None, problem, "correct the page's ranges")
+
+
+def log_lines(function: Function, file: files.File) -> Iterator[LogLine]:
+    lines = file.text.split("\n")
+    for branch in function.branches:
+        text = "\n".join(lines[branch.link.first - 1 : branch.link.last])
+        for level, message in dict.fromkeys(LOG_CALL.findall(text)):
+            yield LogLine(level.lower(), FORMAT_VERB.sub("…", message), branch)
+
+
+def figure(branch: Branch, file: files.File, coloured: list[str]) -> str:
+    """Returns the HTML of a branch's Go. Its rows have the markup of the source pane's rows."""
+    lines, last = file.text.split("\n"), branch.link.last
+    while last > branch.link.first and not lines[last - 1].strip():
+        last -= 1
+
+    def row(number: int) -> str:
+        html = coloured[number - 1]
+        tabs = len(html) - len(html.lstrip("\t"))
+        classes = "etcd-line is-marked" if number in branch.deciding else "etcd-line"
+        attributes = f'class="{classes}" data-n="{number}" style="--tabs:{tabs}"'
+        return f"<div {attributes}><i>{html[:tabs]}</i>{html[tabs:]}\n</div>"
+
+    body = ""
+    numbers = range(branch.link.first, last + 1)
+    for is_comment, run in groupby(numbers, lambda n: lines[n - 1].lstrip().startswith("//")):
+        rows = list(map(row, run))
+        if is_comment and len(rows) >= LONG_COMMENT_LINES:
+            title = _("etcd’s comment, {count} lines", count=len(rows))
+            rows = [f"<details><summary>{title}</summary>", *rows, "</details>"]
+        body += "".join(rows)
+    code = f'<div class="branch-go highlight">{body}</div>'
+    return f'<figure class="excerpt x-etcd" data-file="{file.path}">{code}</figure>'
