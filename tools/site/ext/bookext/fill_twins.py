@@ -42,6 +42,7 @@ def find(answer: Answer, body: str, parts: Sequence[tuple[str, Part]]) -> list[L
 
     A twin has our function's name, or its note in the source pane names our function. If a function
     has no such twin, the Go that its step lists or explains counts, as do listings that it links.
+    That also holds if the notes name our function only after another one.
     """
     located = [
         (Lines(path, part.lines.first, part.lines.last), part)
@@ -52,12 +53,14 @@ def find(answer: Answer, body: str, parts: Sequence[tuple[str, Part]]) -> list[L
         [
             lines
             for lines, part in located
-            if symbol.qualified in part.ours.split()
+            if part.ours.partition(" ")[0] == symbol.qualified
             or part.lines.name.rpartition(".")[2].lower() == symbol.name.lower()
         ]
         for symbol in answer.symbols
     ]
     found = {lines for group in named for lines in group}
+    asked = {symbol.qualified for symbol in answer.symbols}
+    found |= {lines for lines, part in located if asked & {*part.ours.split()}}
     if not all(named):
         mark = f'data-answers="{answer.exercise.id}"'
         steps = "".join(section for section in SECTION.split(body) if mark in section)

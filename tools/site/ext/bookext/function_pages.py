@@ -61,7 +61,7 @@ def _add_source(app: Sphinx, function: Function, top: nodes.Element) -> None:
     rows = []
     for line in function_source.log_lines(function, file):
         places: list[nodes.Node] = [_to_branch(line.branch)]
-        if entry := line.symptom(symptoms.entries(app.env)):
+        for entry in filter(line.is_linked_from, symptoms.entries(app.env)):
             places.append(entry.link(app, function.page, nodes.strong("", _("symptom"))))
         message: list[nodes.Node] = [nodes.literal("", line.message)]
         rows.append([[nodes.Text(line.level)], message, base.joined(places, " · ")])

@@ -1,18 +1,19 @@
 """The parts of a function page that come from etcd's source: the Go, and the log lines."""
 
 import re
-from collections.abc import Iterable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 from itertools import groupby
 
 from bookext import symptoms
 from bookext.functions import Branch, Function
 from weave.errors import WeaveError
-from weave.etcd import files, origins
+from weave.etcd import files
 from weave.pages.words import _
 
 LONG_COMMENT_LINES = 15  # a comment of this length is folded
-LOG_CALL = re.compile(r'\.(Debug|Info|Warn|Error|Fatal|Panic)(?:ing)?f?\(\s*"((?:\\.|[^"\\])+)"')
+LEVEL = "Debug|Info|Warn|Error|Fatal|Panic"
+LOG_CALL = re.compile(rf'(?<!fmt)\.({LEVEL})(?:ing)?f?\(\s*"((?:\\.|[^"\\])+)"')
 FORMAT_VERB = re.compile(r"%[+#.\d]*[a-zA-Z]")
 
 
@@ -20,20 +21,14 @@ FORMAT_VERB = re.compile(r"%[+#.\d]*[a-zA-Z]")
 class LogLine:
     level: str
     message: str  # with an ellipsis for each value
+    number: int  # of the line on which the call starts
     branch: Branch
 
-    def symptom(self, entries: Iterable[symptoms.Entry]) -> symptoms.Entry | None:
-        """An entry may quote only a part of the message, or fill in its values."""
-
-        def is_quoted_by(quoted: str) -> bool:
-            return _contains(self.message, quoted) or _contains(quoted, self.message)
-
-        return next((one for one in entries if any(map(is_quoted_by, one.messages))), None)
-
-
-def _contains(text: str, message: str) -> bool:
-    parts = origins.fixed_parts(message)
-    return len(" ".join(parts).split()) > 2 and all(part in text for part in parts)
+    def is_linked_from(self, entry: symptoms.Entry) -> bool:
+        path = self.branch.link.path
+        return any(
+            one.path == path and one.first <= self.number <= one.last for one in entry.sources
+        )
 
 
 def check(function: Function, file: files.File) -> None:
@@ -49,8 +44,9 @@ def log_lines(function: Function, file: files.File) -> Iterator[LogLine]:
     lines = file.text.split("\n")
     for branch in function.branches:
         text = "\n".join(lines[branch.link.first - 1 : branch.link.last])
-        for level, message in dict.fromkeys(LOG_CALL.findall(text)):
-            yield LogLine(level.lower(), FORMAT_VERB.sub("…", message), branch)
+        for call in LOG_CALL.finditer(text):
+            number = branch.link.first + text.count("\n", 0, call.start())
+            yield LogLine(call[1].lower(), FORMAT_VERB.sub("…", call[2]), number, branch)
 
 
 def figure(branch: Branch, file: files.File, coloured: list[str]) -> str:

@@ -13,7 +13,7 @@ from sphinx.util.nodes import make_refnode
 
 from bookext.directives import Boxed
 from bookext.nodes import raw
-from weave.etcd import symptoms
+from weave.etcd import links, symptoms
 from weave.pages.words import N_, _
 from weave.sphinx_ext import base
 
@@ -33,6 +33,7 @@ class Entry:
     messages: tuple[str, ...]
     title: tuple[str, ...] = ()  # prose and code alternate, in the edition's language
     cause: str = ""
+    sources: tuple[links.Link, ...] = ()  # the lines of etcd to which the entry links
 
     @property
     def anchor(self) -> str:
@@ -102,9 +103,9 @@ def _collect(app: Sphinx, doctree: nodes.document) -> None:
     for box in doctree.findall(nodes.container):
         if "symptom" in box:
             cause = " ".join(box.next_node(nodes.field_body).astext().split())
-            found.append(
-                Entry(**box["symptom"] | {"title": symptoms.title(box[0]), "cause": cause})
-            )
+            linked = (links.from_url(one.get("refuri", "")) for one in box.findall(nodes.reference))
+            read = {"title": symptoms.title(box[0]), "sources": tuple(filter(None, linked))}
+            found.append(Entry(**box["symptom"] | read | {"cause": cause}))
             hint = _("Link to this entry")
             box[0] += raw(f'<a class="headerlink" href="#{box["ids"][0]}" title="{hint}">§</a>')
 

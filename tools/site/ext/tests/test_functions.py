@@ -25,7 +25,7 @@ func (n *node) stepWithWaitOption(wait bool) int {{
 \t\tn.lg.Debug(
 \t\t\t"waiting for nothing")
 \t}}
-\treturn 0
+\treturn len(fmt.Errorf("no log line").Error())
 }}
 """
 MORE_CONF = f"""
@@ -54,7 +54,7 @@ Sending
 
 .. symptom:: full
 
-   ``8e9e found the mailbox full`` (the log)
+   ``8e9e found the mailbox full`` (:etcd:`etcd's log <node.go#L4>`)
 
    :Cause: Too many letters.
    :Remedy: Read them.
