@@ -26,7 +26,7 @@ LISTING = re.compile(
     re.M,
 )
 # A function page. Its branches and their deciding lines have line numbers without a file.
-FUNCTION = re.compile(rf"^\.\. etcd-function:: +[\w.]+ +{TARGET} *$", re.M)
+FUNCTION = re.compile(rf"^\.\. etcd-function::\s+[\w.]+\s+{TARGET} *$", re.M)
 BRANCH = re.compile(r"^(?:\.\. branch::| +:deciding:)(.*)", re.M)
 NUMBERS = re.compile(r"(?<!\S)\d+(?:-\d+)?(?!\S)")
 NOTE_TABLE = re.compile(rf"""^\[["']{TARGET}["']\](?P<rows>.*(?:\n(?!\[).*)*)""", re.M)

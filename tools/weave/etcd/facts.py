@@ -56,7 +56,7 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
             yield Fact(("link", str(link), *links.names(role.title)), file, role.line)
     for directive in page.directives:
         if directive.name == "etcd-function":
-            name, _, target = directive.argument.partition(" ")
+            name, _, target = " ".join(directive.argument.split()).partition(" ")
             yield Fact(("function", target, name), file, directive.line)
         elif directive.name == "etcd-source":
             try:

@@ -88,7 +88,11 @@ def _onward(app: Sphinx, function: Function) -> Iterator[list[nodes.Node]]:
                 path = make_refnode(app.builder, page, OVERVIEW, anchor, nodes.Text(title))
                 if following := functions.of_page(app.env, after):
                     name = nodes.literal("", following.name)
-                    yield [path, nodes.Text(" → "), make_refnode(app.builder, page, after, "", name)]
+                    yield [
+                        path,
+                        nodes.Text(" → "),
+                        make_refnode(app.builder, page, after, "", name),
+                    ]
                 else:
                     yield [path, nodes.Text(_(" ends here."))]
 
