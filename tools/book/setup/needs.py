@@ -464,6 +464,11 @@ EMULATOR = (
         "the check `arm64` is skipped",
         command="qemu-aarch64",
     ),
+    _need(
+        "libgcc-s1-arm64-cross",
+        "the unwinder that glibc loads in an emulated program",
+        "a crash on arm64 names no function, which fails the check `arm64`",
+    ),
 )
 
 NO_VOLUME = "no PDF and no EPUB can be made"
