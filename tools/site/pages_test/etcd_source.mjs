@@ -143,14 +143,14 @@ await visit("Ctrl-click is left to the browser", 1366, async (page) => {
 
 await visit("a note opens its section with the file beside it", 1366, async (page) => {
   await page.goto(`${DOOR}?etcd=node.go`);
-  await page.click(".etcd-note:has(b:text-is('node.stepWithWaitOption')) a");
+  await page.click(".etcd-note:has(b[title^='node.stepWithWaitOption']) a");
   await page.waitForURL(/front-door.html\?etcd=node.go:\d+&top=\d+#/);
   match(await page.innerText(MARKED), /^func .*stepWithWaitOption/);
 });
 
 await visit("the footer compares the function in view with older releases", 1366, async (page) => {
   await page.goto(`${DOOR}?etcd=node.go`);
-  await page.click(".etcd-note:has(b:text-is('node.stepWithWaitOption')) a");
+  await page.click(".etcd-note:has(b[title^='node.stepWithWaitOption']) a");
   const older = page.locator(".etcd-older:has(b:text-is('node.stepWithWaitOption'))");
   match(await older.getByText("3.6: same code").getAttribute("href"), /blob\/v3\.6\.0\//);
   await page.locator('.etcd-line[data-n="200"]').evaluate((line) => line.scrollIntoView());

@@ -211,6 +211,8 @@ const TESTS = {
     await names.first().waitFor();
     match(await names.first().getAttribute("href"), /\/source\/.*node/);
     match(await names.last().getAttribute("href"), /etcd-io\/raft\/.*node\.go/);
+    const whole = reader.box.locator(".path-functions a[href*='functions/node-run.html#']");
+    equal(await whole.first().innerText(), "whole function");
     await visit.page.getByRole("button", { name: "Close all" }).first().click();
     await names.first().waitFor({ state: "hidden" });
   },

@@ -46,6 +46,18 @@ test("a question finds a section that answers it among the first three results",
   assert.ok(answered >= ANSWERED_SHARE * rows.length, misses.join("\n"));
 });
 
+test("a function's name finds its page first, with or without the receiver", () => {
+  const pages = globalThis.SEARCH_INDEX.records.filter((record) => record.isFunction);
+  assert.ok(pages.length);
+  for (const { title, url } of pages) {
+    const [name] = /^[\w.]+/.exec(title);
+    const short = name.split(".").at(-1);
+    // An ordinary word, such as "apply", may be the subject of a chapter.
+    for (const query of /[A-Z]/.test(short) ? [name, short] : [name])
+      assert.equal(engine.search(query).pages[0].record.url, url, query);
+  }
+});
+
 const skip = Boolean(BOOK_QUERIES) && "an edition has no API reference";
 test("a method has a result in the API reference, and its parameter has none", { skip }, () => {
   const titles = engine.search("node::Node::readIndex").api.map(({ record }) => record.title);
