@@ -189,4 +189,6 @@ def _run(command: list[str], log: Path) -> int:
         with suppress(ProcessLookupError):
             os.killpg(child.pid, signal.SIGKILL)
         process.live.discard(child)
-    return child.wait()
+    code = child.wait()
+    # Ctrl-C also ends the shell around the server, whose exit code then reports the signal.
+    return 0 if is_interrupted and code in (-signal.SIGINT, 128 + signal.SIGINT) else code

@@ -15,8 +15,9 @@ def test_the_commands_are_those_of_the_first_screen() -> None:
     assert typed == ["./book read", "./book test --only core", "./book test"]
 
 
-def test_a_server_gets_ctrl_c_and_the_next_command_follows(tmp_path: Path) -> None:
-    lines = [f"touch first; {SERVER}", "ls first  # a comment"]
+@pytest.mark.parametrize("server", [SERVER, SERVER.partition("; ")[2]], ids=["traps", "dies"])
+def test_a_server_gets_ctrl_c_and_the_next_command_follows(tmp_path: Path, server: str) -> None:
+    lines = [f"touch first; {server}", "ls first  # a comment"]
     outcome = readme.run_in_order(LocalMachine(tmp_path), tmp_path, lines, tmp_path)
     assert (outcome.passed, outcome.failed) == (2, 0)
 
