@@ -2,7 +2,8 @@
 difference.
 
 A difference is a failure unless it is a bug of etcd itself. That is decided by the rules in
-`_exemption`, not by a list of requests, and no rule applies to a step that was sent to raftetcd.
+`_exemption`, not by a list of requests, and none of them applies to a step that was sent to
+raftetcd. `is_replayed_rejection` recognizes one more bug, which an etcd's restart causes.
 """
 
 import re
@@ -13,7 +14,17 @@ from book.lab.differential import cluster as clusters
 from book.lab.differential import protocol, states
 from book.lab.differential.client import Reply
 from book.lab.differential.cluster import Cluster, Exited, Programs, Stalled
-from book.lab.differential.episodes import ETCDS, JOIN, RAFTETCD, RESTART, Episode, Step, name_of
+from book.lab.differential.episodes import (
+    ETCDS,
+    JOIN,
+    OUTAGE,
+    RAFTETCD,
+    RESTART,
+    STOP,
+    Episode,
+    Step,
+    name_of,
+)
 from book.lab.differential.states import State
 
 STEPS_PER_COMPARISON = 40
@@ -22,6 +33,8 @@ GUARD_ERRORS = re.compile(  # the errors for the requests that raftetcd keeps ou
     r"^PERMISSION_DENIED|user name is empty|could diverge|database space exceeded|corrupt cluster"
 )
 COMPARED_ITEMS = ("key ", "revision", "auth revision")  # what raftetcd compares with its peers
+REJECTED_CHANGE = "Validation on configuration change failed"  # in the log of an etcd
+REPLAYED = "after a restart, an etcd lists a membership change that it had rejected"
 MISMATCH = "raftkv_peer_data_mismatch"
 COMPARISONS = r'raftkv_peer_comparisons_total\{\S*result="(?:equal|different)"'
 
@@ -82,6 +95,7 @@ def run_episode(programs: Programs, episode: Episode, compare_from: int) -> Resu
 def _run_steps(
     cluster: Cluster, programs: Programs, episode: Episode, compare_from: int, result: Result
 ) -> None:
+    before: State = {}  # of all members, when they were last equal
     for count, step in enumerate(episode.steps, 1):
         cluster.require_running()
         result.replies.append(Reply(error="no response"))
@@ -90,9 +104,15 @@ def _run_steps(
             observed = cluster.observe()
             if table := states.differences(observed):
                 result.finding = Finding("the members differ", states.describe(table))
-                if result.is_located:
+                if not result.is_located:
+                    return
+                logs = "".join(mixed.log_of(cluster.members[number]) for number in ETCDS)
+                if REJECTED_CHANGE in logs and is_replayed_rejection(step, before, observed):
+                    result.finding = replace(result.finding, exemption=REPLAYED)
+                else:
                     result.finding = _classify(cluster, programs, step, observed, result.finding)
                 return
+            before = observed[name_of(RAFTETCD)]
         if step.method == "Authenticate" and (
             table := states.differences(cluster.logins(step.request))
         ):
@@ -102,6 +122,18 @@ def _run_steps(
             result.equal_steps = count
     if programs.compares and any(cluster.metric(RAFTETCD, MISMATCH)):
         result.finding = Finding("raftetcd reports a mismatch between equal members", MISMATCH)
+
+
+def is_replayed_rejection(step: Step, before: State, observed: dict[str, State]) -> bool:
+    """Whether only the etcds' lists of members have changed, in a restart that asked for no such
+    change. etcd 3.7 replays the membership changes of its log without validating them again."""
+    ours = observed[name_of(RAFTETCD)]
+    restarts = step.method == RESTART or step.fault in (STOP, OUTAGE)
+    only_restarts = restarts and not step.method.startswith("Member")
+    return only_restarts and all(
+        item.startswith("member ") and ours.get(item) == before.get(item)
+        for item in states.differences(observed)
+    )
 
 
 def _classify(

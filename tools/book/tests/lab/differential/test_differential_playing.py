@@ -79,6 +79,31 @@ def with_fault(member, fault):
     return Episode(steps)
 
 
+@pytest.mark.parametrize(
+    ("step", "item", "changed", "log", "is_failure"),
+    [
+        (Step(0, "", "Put", fault="outage"), "member 4", "etcd1", playing.REJECTED_CHANGE, False),
+        (Step(0, "", "Put", fault="outage"), "member 4", "etcd1", "", True),
+        (Step(0, "", "Put", fault="outage"), "member 4", "raftetcd", playing.REJECTED_CHANGE, True),
+        (Step(0, "", "Put", fault="outage"), "lease 4", "etcd1", playing.REJECTED_CHANGE, True),
+        (Step(0, "", "Put"), "member 4", "etcd1", playing.REJECTED_CHANGE, True),
+        (
+            Step(0, "", "MemberAdd", fault="stop"),
+            "member 4",
+            "etcd1",
+            playing.REJECTED_CHANGE,
+            True,
+        ),
+    ],
+)
+def test_only_an_etcds_replay_of_a_rejection_is_exempt(model, step, item, changed, log, is_failure):
+    equal = {name: {item: "old"} for name in NAMES}
+    observations = iter([equal, equal | {changed: {item: "new"}}])
+    model.log, model.observe = log, lambda: next(observations)
+    result = playing.run_episode(PROGRAMS, Episode([Step(0, "", "Put"), step]), 0)
+    assert result.finding and result.is_failure == is_failure
+
+
 def test_the_step_that_causes_a_difference_is_located(model):
     result = playing.examine(PROGRAMS, with_fault(0, "etcd2"))
     assert result.is_failure and result.is_located and len(result.replies) == 51
