@@ -12,7 +12,7 @@ from weave.etcd import links
 SCREEN_ONLY = (
     *("a.headerlink", "div.x-tabs", "details.transcript", "button", "input", "label"),
     "small.etcd-releases",
-    *("a.write-it-link", "div.b-repair"),
+    *("a.write-it-link", "a.whole-function", "div.b-repair"),
     *("a.other-language", "script", "raft-exercise", "raft-work", "nav.glossary-letters"),
     *("raft-recall", "div.chapter-end"),
     "details.background",  # a volume is read in order, and ends with the glossary

@@ -115,22 +115,25 @@ def _complete(app: Sphinx, function: Function, top: nodes.Element) -> None:
     top += _section("next-function", _("The next function"), paths)
 
 
-def _link_call_paths(app: Sphinx, doctree: nodes.document, page: str) -> None:
-    """Links the first step of each function in each call path."""
-    for walk in (one for one in doctree.findall(nodes.container) if "b-walk" in one["classes"]):
+def _link_call_paths(
+    app: Sphinx, page: str, _template: str, context: dict[str, Any], doctree: Any
+) -> None:
+    """Links the first step of each function in each call path. The links go into the page's HTML,
+    not into its doctree, so that the slides do not get them."""
+    for walk in boxes(doctree, "b-walk") if doctree else ():
         linked = set()
         for step in walk.findall(nodes.list_item):
             function = functions.find(app.env, *step["function"])
             if function and function.page not in linked:
                 linked.add(function.page)
-                step[0] += base.raw(link(app, page, function))
+                body = context["body"]
+                end = body.index("</p>", body.index(f'id="{step["ids"][0]}"'))
+                context["body"] = body[:end] + link(app, page, function) + body[end:]
 
 
 def _fill(app: Sphinx, doctree: nodes.document, page: str) -> None:
     function = functions.of_page(app.env, page)
-    if not function:
-        _link_call_paths(app, doctree, page)
-    elif not boxes(doctree, "excerpt-error"):
+    if function and not boxes(doctree, "excerpt-error"):
         try:
             _complete(app, function, doctree.next_node(nodes.section))
         except WeaveError as error:
@@ -178,3 +181,4 @@ def setup(app: Sphinx) -> None:
     app.connect("env-updated", _outdated)
     app.connect("doctree-resolved", _fill, priority=300)
     app.connect("html-page-context", _add_style)
+    app.connect("html-page-context", _link_call_paths, priority=700)
