@@ -162,6 +162,8 @@ const pages = {
   api: "docs/reference/api/csp-channel.html",
   "source of a stage": source,
   glossary: "docs/glossary.html",
+  "overview of functions": "docs/functions/index.html",
+  "page of a function": "docs/functions/stepleader.html",
   playground: "docs/playground.html",
   "opening page": "docs/what-raft-is-for.html",
   "opening of a part": "docs/parts/part-5.html",
