@@ -6,6 +6,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/endian.hpp"
 #include "bolt/error.hpp"
 #include "etcdserverpb/codec.hpp"
 
@@ -50,11 +51,7 @@ void writeAuthStore(const auth::Store& store, std::map<std::string, Rows>& bucke
   Rows& rows = buckets["auth"];
   if (records.enabled)
     rows[kAuthEnabled] = std::string(1, *records.enabled ? '\1' : '\0');
-  std::string revision;
-  for (const unsigned shift : {56U, 48U, 40U, 32U, 24U, 16U, 8U, 0U}) {
-    revision += static_cast<char>(records.revision >> shift);
-  }
-  rows[kAuthRevision] = revision;
+  rows[kAuthRevision] = base::bigEndian(records.revision);
   for (const etcdserverpb::User& user : records.users) {
     buckets["authUsers"][user.name] = etcdserverpb::marshal(user);
   }
@@ -74,10 +71,7 @@ Result<auth::Store> takeAuthStore(std::map<std::string, Rows>& buckets) {
   }
   if (const auto row = buckets["auth"].extract(kAuthRevision)) {
     if (row.mapped().size() != 8) return damaged;
-    std::uint64_t revision = 0;
-    for (const char byte : row.mapped()) {
-      revision = revision << 8U | static_cast<unsigned char>(byte);
-    }
+    const std::uint64_t revision = base::readBigEndian(row.mapped());
     records.revision = std::max<std::uint64_t>(revision, 1);
   }
   if (!takeRecords(buckets["authUsers"], records.users)) return damaged;

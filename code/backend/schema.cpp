@@ -10,6 +10,7 @@
 #include "backend/auth_schema.hpp"
 #include "backend/cluster_buckets.hpp"
 #endif
+#include "base/endian.hpp"
 #include "bolt/error.hpp"
 #include "etcdserverpb/codec.hpp"
 
@@ -40,17 +41,11 @@ struct StoredLease {
 
 // Encodes a number as eight big-endian bytes. An encoded revision starts the same way.
 std::string bytesOf(std::uint64_t number) {
-  std::string bytes(8, '\0');
-  for (std::size_t i = 8; i-- > 0; number >>= 8U) bytes[i] = static_cast<char>(number);
-  return bytes;
+  return base::bigEndian(number);
 }
 
 std::uint64_t numberIn(std::string_view bytes) {
-  std::uint64_t number = 0;
-  for (const char byte : bytes.substr(0, 8)) {
-    number = number << 8U | static_cast<unsigned char>(byte);
-  }
-  return number;
+  return base::readBigEndian(bytes);
 }
 
 Error readMeta(const Rows& rows, mvcc::Bucket keys, apply::State& state) {

@@ -6,25 +6,22 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/endian.hpp"
+
 namespace grpc {
 
 std::string framed(std::string_view message) {
   std::string out(1, '\0');
   out.reserve(kPrefix + message.size());
-  for (const unsigned shift : {24U, 16U, 8U, 0U}) {
-    out += static_cast<char>(message.size() >> shift);
-  }
+  out.append(base::bigEndian(message.size()), 4);  // the last four of the eight bytes
   out += message;
   return out;
 }
 
 std::optional<Prefix> prefixOf(std::string_view bytes) {
   if (bytes.size() < kPrefix) return std::nullopt;
-  Prefix prefix{.isCompressed = bytes.front() != 0};
-  for (const char byte : bytes.substr(1, 4)) {
-    prefix.length = prefix.length << 8U | static_cast<unsigned char>(byte);
-  }
-  return prefix;
+  const auto length = static_cast<std::size_t>(base::readBigEndian(bytes.substr(1, 4)));
+  return Prefix{.isCompressed = bytes.front() != 0, .length = length};
 }
 
 // Eight digits of hours would overflow the clock, so a timeout is capped at one year.

@@ -6,28 +6,21 @@
 #include <string>
 #include <utility>
 
+#include "base/endian.hpp"
+
 namespace raft {
 namespace {
 
 constexpr std::size_t kWidth = 8;  // bytes in a heartbeat context, little-endian
 
 std::string encoded(std::uint64_t number) {
-  std::string bytes;
-  for (std::size_t i = 0; i < kWidth; ++i) {
-    bytes.push_back(static_cast<char>(number >> (8 * i)));
-  }
-  return bytes;
+  return base::littleEndian(number);
 }
 
 }  // namespace
 
 std::uint64_t readsIn(const base::Bytes& context) {
-  if (context.size() != kWidth) return 0;
-  std::uint64_t number = 0;
-  for (std::size_t i = 0; i < kWidth; ++i) {
-    number |= std::uint64_t{static_cast<unsigned char>(context.view()[i])} << (8 * i);
-  }
-  return number;
+  return context.size() == kWidth ? base::readLittleEndian(context) : 0;
 }
 
 void ReadOnly::addRequest(Index committed, raftpb::Message request) {

@@ -17,6 +17,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/endian.hpp"
 #include "base/text.hpp"
 #include "csp/thread_safety.hpp"
 #include "raftdaemon/etcd_flags.hpp"
@@ -104,8 +105,7 @@ bool sendToJournal(const std::string& path, const Severity& severity,
   datagram.reserve(line.size() + 256);
   datagram.append("PRIORITY=").append(severity.priority).append("\nSYSLOG_IDENTIFIER=");
   datagram.append(program_invocation_short_name).append("\nMESSAGE\n");
-  const std::uint64_t length = line.size() - 1;  // without the newline
-  for (unsigned i = 0; i < 8; ++i) datagram += static_cast<char>(length >> (8 * i));
+  datagram += base::littleEndian(line.size() - 1);  // without the newline
   datagram += line;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;

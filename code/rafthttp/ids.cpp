@@ -7,6 +7,7 @@
 #include <array>
 #include <charconv>
 
+#include "base/endian.hpp"
 #include "base/text.hpp"
 #include "rafthttp/incoming.hpp"
 
@@ -16,9 +17,7 @@ namespace {
 std::uint64_t hashed(const std::string& text) {
   std::array<unsigned char, SHA_DIGEST_LENGTH> sum{};
   SHA1(reinterpret_cast<const unsigned char*>(text.data()), text.size(), sum.data());
-  std::uint64_t id = 0;
-  for (std::size_t i = 0; i < sizeof(id); ++i) id = id << 8U | sum[i];
-  return id;
+  return base::readBigEndian({reinterpret_cast<const char*>(sum.data()), sum.size()});
 }
 
 }  // namespace

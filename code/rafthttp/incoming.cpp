@@ -2,6 +2,7 @@
 #include "rafthttp/incoming.hpp"
 
 #include "base/check.hpp"
+#include "base/endian.hpp"
 
 namespace rafthttp {
 namespace {
@@ -9,11 +10,7 @@ namespace {
 constexpr std::size_t kNumber = 8;
 
 std::uint64_t numberIn(std::string_view bytes) {
-  std::uint64_t number = 0;
-  for (const char c : bytes.substr(0, kNumber)) {
-    number = number << 8U | static_cast<std::uint8_t>(c);
-  }
-  return number;
+  return base::readBigEndian(bytes);
 }
 
 }  // namespace
@@ -52,9 +49,7 @@ std::optional<std::string_view> Incoming::frame() {
 }
 
 void putNumber(std::string& out, std::uint64_t number) {
-  for (int shift = 56; shift >= 0; shift -= 8) {
-    out += static_cast<char>(number >> static_cast<unsigned>(shift) & 0xFFU);
-  }
+  out += base::bigEndian(number);
 }
 
 void putFrame(std::string& out, std::string_view bytes) {

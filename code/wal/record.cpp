@@ -7,6 +7,7 @@
 
 #include "base/check.hpp"
 #include "base/crc32c.hpp"
+#include "base/endian.hpp"
 #include "raftpb/wire.hpp"
 #include "wal/error.hpp"
 
@@ -28,20 +29,11 @@ constexpr std::uint64_t zerosAfter(std::uint64_t size) {
 std::string lengthField(std::uint64_t size, std::uint64_t zeros) {
   std::uint64_t length = size;
   if (zeros != 0) length |= (kPadded | zeros) << kTop;
-  std::string bytes(kLength, '\0');
-  for (char& byte : bytes) {  // little-endian
-    byte = static_cast<char>(length & 0xffU);
-    length >>= 8U;
-  }
-  return bytes;
+  return base::littleEndian(length);
 }
 
 std::uint64_t readLength(std::string_view bytes) {
-  std::uint64_t length = 0;
-  for (std::size_t i = kLength; i-- > 0;) {
-    length = length << 8U | static_cast<unsigned char>(bytes[i]);
-  }
-  return length;
+  return base::readLittleEndian(bytes);
 }
 
 Result<Record> readRecord(std::string_view bytes) {

@@ -9,6 +9,7 @@
 #include <optional>
 #include <vector>
 
+#include "base/endian.hpp"
 #include "raftpb/codec.hpp"
 #include "raftpb/wire.hpp"
 #include "wal/record.hpp"
@@ -33,10 +34,7 @@ struct Survivor {
 
 // Accepts a frame only if its length, its padding and its three fields all agree.
 std::optional<Survivor> frameAt(std::string_view tail, std::size_t begin) {
-  std::uint64_t size = 0;
-  for (std::size_t i = kFrameAlignment - 1; i-- > 0;) {
-    size = size << 8U | static_cast<unsigned char>(tail[begin + i]);
-  }
+  const auto size = base::readLittleEndian(tail.substr(begin, kFrameAlignment - 1));
   const std::size_t body = begin + kFrameAlignment;
   const std::size_t padding = -size % kFrameAlignment;
   const std::size_t paddingByte = static_cast<unsigned char>(tail[body - 1]);

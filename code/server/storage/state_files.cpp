@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/crc32c.hpp"
+#include "base/endian.hpp"
 #include "base/text.hpp"
 #include "csp/timer.hpp"
 #include "rafthttp/error.hpp"
@@ -25,11 +26,7 @@ constexpr std::uint64_t kRoomForTheLog = 128U << 20U;
 constexpr std::chrono::seconds kPause{1};  // or etcd would retry immediately
 
 std::uint64_t numberIn(std::string_view bytes, std::size_t at, std::size_t size) {
-  std::uint64_t number = 0;
-  for (std::size_t i = size; i > 0; --i) {
-    number = number << 8U | static_cast<unsigned char>(bytes[at + i - 1]);
-  }
-  return number;
+  return base::readLittleEndian(bytes.substr(at, size));
 }
 
 }  // namespace

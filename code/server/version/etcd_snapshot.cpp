@@ -7,6 +7,7 @@
 #include <system_error>
 #include <utility>
 
+#include "base/endian.hpp"
 #include "raft/status.hpp"
 #include "server/membership/json_text.hpp"
 #include "server/version/versions.hpp"
@@ -14,6 +15,7 @@
 namespace server {
 namespace {
 
+using base::bigEndian;
 using nlohmann::json;
 
 // etcd tells a directory from a key by whether its children are null.
@@ -34,12 +36,6 @@ json v2Member(const MemberInfo& member) {
   return v2Directory(
       path, {{"raftAttributes", v2Key(path + "/raftAttributes", jsonText(ofRaft))},
              {"attributes", v2Key(path + "/attributes", jsonText(published))}});
-}
-
-std::string bigEndian(std::uint64_t number) {
-  std::string bytes(8, '\0');
-  for (std::size_t i = 8; i-- > 0; number >>= 8U) bytes[i] = static_cast<char>(number);
-  return bytes;
 }
 
 // Returns the value at the end of `path`, or null if there is none.
