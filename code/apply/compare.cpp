@@ -49,8 +49,7 @@ bool holdsFor(const mvcc::KeyValue& kv, const Compare& c) {
 bool holds(const mvcc::Store& kv, const Compare& c) {
   const auto found = kv.view({c.key, c.rangeEnd})->kvs;
   if (found.empty()) return c.target != CompareTarget::Value && holdsFor({}, c);
-  return std::all_of(found.begin(), found.end(),
-                     [&](const mvcc::KeyValue* each) { return holdsFor(*each, c); });
+  return std::ranges::all_of(found, [&](const auto* each) { return holdsFor(*each, c); });
 }
 
 }  // namespace apply

@@ -23,8 +23,8 @@ const std::vector<pb::RequestOp>& stepsOf(const pb::TxnRequest& r, const Path& p
 }
 
 void choose(const State& state, const pb::TxnRequest& r, Path& path) {
-  path[&r] = std::all_of(r.compare.begin(), r.compare.end(),
-                         [&](const pb::Compare& c) { return holds(state.kv, c); });
+  const auto isMet = [&](const pb::Compare& c) { return holds(state.kv, c); };
+  path[&r] = std::ranges::all_of(r.compare, isMet);
   for (const pb::RequestOp& step : stepsOf(r, path)) {
     const auto* inner = std::get_if<pb::TxnRequest>(&step.request);
     if (inner) choose(state, *inner, path);
@@ -111,8 +111,7 @@ bool hasPut(const pb::TxnRequest& r) {
     const auto* inner = std::get_if<pb::TxnRequest>(&step.request);
     return inner ? hasPut(*inner) : std::holds_alternative<pb::PutRequest>(step.request);
   };
-  return std::any_of(r.success.begin(), r.success.end(), puts) ||
-         std::any_of(r.failure.begin(), r.failure.end(), puts);
+  return std::ranges::any_of(r.success, puts) || std::ranges::any_of(r.failure, puts);
 }
 
 }  // namespace apply

@@ -74,7 +74,7 @@ Error Store::userGrantRole(const pb::AuthUserGrantRoleRequest& r) {
   if (r.role != kRoot && findRole(r.role) == nullptr) return Errc::RoleNotFound;
   if (hasRole(r.user, r.role)) return {};
   std::vector<pb::Text>& roles = user->second.roles;
-  roles.insert(std::lower_bound(roles.begin(), roles.end(), r.role), r.role);
+  roles.insert(std::ranges::lower_bound(roles, r.role), r.role);
   ++revision_;
   return {};
 }

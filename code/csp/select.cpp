@@ -16,7 +16,6 @@
 #include "csp/select.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
 namespace csp {
@@ -82,12 +81,9 @@ void Selection::addToPollOrder(Case* live) {
 }
 
 void Selection::addToLockOrder(ChannelCore* core) {
-  std::size_t place = lockCount_;
-  while (place > 0 && std::less<>{}(core, locks_[place - 1])) --place;
-  if (place > 0 && locks_[place - 1] == core) return;
-  for (std::size_t i = lockCount_; i > place; --i) locks_[i] = locks_[i - 1];
-  locks_[place] = core;
-  ++lockCount_;
+  if (std::ranges::contains(locks(), core)) return;
+  locks_[lockCount_++] = core;
+  std::ranges::sort(locks());
 }
 
 Case* Selection::glance() {

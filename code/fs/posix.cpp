@@ -153,7 +153,7 @@ class PosixDirectory final : public Directory {
     const Error error = lastError();  // errno is 0 at the end of the list
     ::closedir(list);
     if (error) return error;
-    std::sort(found.begin(), found.end());
+    std::ranges::sort(found);
     return found;
   }
 

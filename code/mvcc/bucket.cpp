@@ -32,9 +32,7 @@ void Bucket::emplace(BucketKey at, KeyValue kv) {
 }
 
 Bucket::Iterator Bucket::lowerBound(BucketKey key) const {
-  const auto sealed =
-      std::partition_point(sealed_.begin(), sealed_.end(),
-                           [&](const Sealed& each) { return each.last < key; });
+  const auto sealed = std::ranges::lower_bound(sealed_, key, {}, &Sealed::last);
   const auto i = static_cast<std::size_t>(sealed - sealed_.begin());
   const Chunk& records = chunk(i);
   if (records.empty()) return end();
@@ -46,8 +44,7 @@ Bucket::Iterator Bucket::lowerBound(BucketKey key) const {
     const std::size_t guess = records.size() - 1 - static_cast<std::size_t>(fromLast);
     if (records[guess].first == key) return {this, i, guess};
   }
-  const auto found = std::partition_point(records.begin(), records.end(),
-                                          [&](const Record& r) { return r.first < key; });
+  const auto found = std::ranges::lower_bound(records, key, {}, &Record::first);
   return {this, i, static_cast<std::size_t>(found - records.begin())};
 }
 
@@ -61,9 +58,9 @@ const KeyValue& Bucket::at(BucketKey key) const {
 // because the previous slice of a compaction may have left it nearly empty.
 void Bucket::erase(std::vector<BucketKey> gone) {
   if (gone.empty()) return;
-  std::sort(gone.begin(), gone.end());
+  std::ranges::sort(gone);
   const auto goes = [&](const Record& record) {
-    const bool isListed = std::binary_search(gone.begin(), gone.end(), record.first);
+    const bool isListed = std::ranges::binary_search(gone, record.first);
     if (isListed) count(record, -1);
     return isListed;
   };

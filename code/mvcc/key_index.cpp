@@ -42,14 +42,13 @@ std::vector<BucketKey> KeyIndex::compact(std::int64_t atRev) {
 
 #if STAGE >= DATABASE_FILE
 bool KeyIndex::contains(BucketKey change) const {
-  return std::binary_search(changes_.begin(), changes_.end(), change);
+  return std::ranges::binary_search(changes_, change);
 }
 
 #endif
 KeyIndex::Changes::const_iterator KeyIndex::firstAfter(std::int64_t atRev) const {
-  return std::partition_point(
-      changes_.begin(), changes_.end(),
-      [&](const BucketKey& change) { return change.revision.main <= atRev; });
+  return std::ranges::partition_point(
+      changes_, [&](const BucketKey& change) { return change.revision.main <= atRev; });
 }
 
 }  // namespace mvcc

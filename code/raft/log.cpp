@@ -51,7 +51,7 @@ void RaftLog::appendFrom(Entries& entries, std::size_t place) {
 
 Index RaftLog::findConflict(const Entries& entries) const {
   const auto held = [this](const Entry& entry) { return matchTerm(entryId(entry)); };
-  const auto conflict = std::find_if_not(entries.begin(), entries.end(), held);
+  const auto conflict = std::ranges::find_if_not(entries, held);
   if (conflict == entries.end()) return 0;
 
   const Index i = conflict->index;

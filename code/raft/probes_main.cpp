@@ -85,8 +85,7 @@ Walk walk(const Terms& leaderLog, const Terms& followerLog, Hints hints) {
 
   Walk walk;
   while (true) {
-    const auto toFollower = [](const Message& m) { return m.to == 2; };
-    const Message probe = *std::find_if(sent.begin(), sent.end(), toFollower);
+    const Message probe = *std::ranges::find(sent, NodeId{2}, &Message::to);
     walk.probes.push_back(probe.index);
     const Message answer = follower.step(probe).front();
     if (!answer.reject) return walk;

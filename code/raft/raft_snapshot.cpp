@@ -130,7 +130,7 @@ bool Raft::restore(const SnapshotPtr& snapshot) {
 // predates the node's addition or is meant for another node.
 bool Raft::isOurs(const raftpb::ConfState& members) const {
   const auto has = [this](const std::vector<NodeId>& ids) {
-    return std::ranges::find(ids, id()) != ids.end();
+    return std::ranges::contains(ids, id());
   };
   if (has(members.voters) || has(members.learners) || has(members.votersOutgoing)) {
     return true;

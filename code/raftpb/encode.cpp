@@ -12,44 +12,42 @@ namespace raftpb {
 namespace {
 
 // What both walks do the same way: choose the fields. What they do with a field that was
-// chosen is theirs: `number` and `bytes` of Derived.
-template <typename Derived>
+// chosen is theirs: `putNumber`, `putBytes` and `putMessage` of `self`.
 class FieldChooser {
  public:
   explicit FieldChooser(Dialect dialect) : dialect_(dialect) {}
 
   template <typename Number>
-  void scalar(std::uint32_t number, Number value) {
+  void scalar(this auto& self, std::uint32_t number, Number value) {
     const auto wide = static_cast<std::uint64_t>(value);
-    if (wide != 0 || dialect_ == Dialect::EveryField) self().putNumber(number, wide);
+    if (wide != 0 || self.dialect_ == Dialect::EveryField) self.putNumber(number, wide);
   }
-  void numbers(std::uint32_t number, const std::vector<NodeId>& values) {
-    for (const NodeId value : values) self().putNumber(number, value);
+  void numbers(this auto& self, std::uint32_t number, const std::vector<NodeId>& values) {
+    for (const NodeId value : values) self.putNumber(number, value);
   }
-  void bytes(std::uint32_t number, const base::Bytes& value) {
-    if (!value.empty()) self().putBytes(number, value);
+  void bytes(this auto& self, std::uint32_t number, const base::Bytes& value) {
+    if (!value.empty()) self.putBytes(number, value);
   }
   // A message without any fields says nothing, and with EveryField there is none such.
   template <typename M>
-  void message(std::uint32_t number, const M& value) {
-    if (encodedSize(value, dialect_) > 0) self().putMessage(number, value);
+  void message(this auto& self, std::uint32_t number, const M& value) {
+    if (encodedSize(value, self.dialect_) > 0) self.putMessage(number, value);
   }
   template <typename M>
-  void optional(std::uint32_t number, const std::shared_ptr<const M>& value) {
-    if (value) self().putMessage(number, *value);
+  void optional(this auto& self, std::uint32_t number,
+                const std::shared_ptr<const M>& value) {
+    if (value) self.putMessage(number, *value);
   }
   template <typename M>
-  void repeated(std::uint32_t number, const std::vector<M>& values) {
-    for (const M& value : values) self().putMessage(number, value);
+  void repeated(this auto& self, std::uint32_t number, const std::vector<M>& values) {
+    for (const M& value : values) self.putMessage(number, value);
   }
 
  protected:
-  Derived& self() { return static_cast<Derived&>(*this); }
-
   Dialect dialect_;
 };
 
-class Sizer : public FieldChooser<Sizer> {
+class Sizer : public FieldChooser {
  public:
   using FieldChooser::FieldChooser;
 
@@ -68,7 +66,7 @@ class Sizer : public FieldChooser<Sizer> {
   std::size_t size = 0;
 };
 
-class Encoder : public FieldChooser<Encoder> {
+class Encoder : public FieldChooser {
  public:
   Encoder(Dialect dialect, Writer& out) : FieldChooser(dialect), out_(out) {}
 

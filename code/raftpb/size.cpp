@@ -36,7 +36,7 @@ std::span<const Entry> limitSize(std::span<const Entry> entries, std::uint64_t m
     bound += payloadSize(e) + kOverhead;
     return bound <= maxSize;
   };
-  if (std::all_of(entries.begin(), entries.end(), fits)) return entries;
+  if (std::ranges::all_of(entries, fits)) return entries;
   std::uint64_t size = 0;
   std::size_t count = 0;
   for (const Entry& e : entries) {

@@ -28,7 +28,7 @@ std::string_view withoutMark(std::string_view text) {
 // Some programs on Windows save two bytes for each letter. One of them is often 0.
 bool isUtf16(std::string_view text) {
   return text.starts_with("\xff\xfe") || text.starts_with("\xfe\xff") ||
-         text.substr(0, 2).find('\0') != std::string_view::npos;
+         text.substr(0, 2).contains('\0');
 }
 
 std::string asLine(std::string_view text) {
@@ -256,8 +256,7 @@ std::string difference(std::string_view expected, std::string_view actual) {
   constexpr std::ptrdiff_t kContext = 2;
   const auto before = split(expected);
   const auto after = split(actual);
-  const auto [b, a] =
-      std::mismatch(before.begin(), before.end(), after.begin(), after.end());
+  const auto [b, a] = std::ranges::mismatch(before, after);
   const auto [rb, ra] = std::mismatch(before.rbegin(), std::make_reverse_iterator(b),
                                       after.rbegin(), std::make_reverse_iterator(a));
 

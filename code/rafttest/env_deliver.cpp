@@ -39,7 +39,7 @@ std::vector<Recipient> recipientsIn(Directive& d) {
     if (arg.values.empty()) all.push_back({d.number(arg.key), false});
     if (arg.key != "drop") continue;
     for (const NodeId id : d.numbersOf("drop")) {
-      if (std::ranges::find(all, id, &Recipient::id) != all.end()) {
+      if (std::ranges::contains(all, id, &Recipient::id)) {
         d.complain(text("node ", id, " is both to receive and to drop; name it once"));
       }
       all.push_back({id, true});

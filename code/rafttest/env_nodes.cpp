@@ -42,7 +42,7 @@ void checkMembers(Directive& d, const raftpb::ConfState& members, std::uint64_t 
     d.complain("learners alone elect nobody; name a voter, voters=(1)");
   }
   for (const NodeId id : members.voters) {
-    if (std::ranges::find(members.learners, id) != members.learners.end()) {
+    if (std::ranges::contains(members.learners, id)) {
       d.complain(text("node ", id, " is a voter and a learner; name it once"));
     }
   }

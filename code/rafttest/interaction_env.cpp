@@ -138,9 +138,8 @@ std::string InteractionEnv::run(Directive& d) {
 void InteractionEnv::checkShape(Directive& d, const Command& command) {
   const bool isAnswered = !d.expected.empty();
   for (const Arg& arg : d.args) {
-    const bool known =
-        arg.values.empty() || command.names == kAnyKey || isAnswered ||
-        text(" ", command.names, " ").find(text(" ", arg.key, " ")) != std::string::npos;
+    const bool known = arg.values.empty() || command.names == kAnyKey || isAnswered ||
+                       text(" ", command.names, " ").contains(text(" ", arg.key, " "));
     if (!known) d.complain(text("it takes no ", arg.key, "=; write: ", command.usage));
   }
   const std::size_t words = d.bareKeys().size();

@@ -25,8 +25,7 @@ std::vector<Row> rank(const MajorityConfig& config, const AckedIndexer& acked) {
   for (const NodeId id : config) rows.push_back({id, acked(id), 0});
   for (Row& row : rows) {
     const auto isLower = [&](const Row& r) { return r.index() < row.index(); };
-    row.ahead =
-        static_cast<std::size_t>(std::count_if(rows.begin(), rows.end(), isLower));
+    row.ahead = static_cast<std::size_t>(std::ranges::count_if(rows, isLower));
   }
   return rows;
 }

@@ -1,6 +1,7 @@
 // Two halves that must agree. Tested by raft/quorum/joint_test.cpp.
 #include "raft/quorum/joint.hpp"
 
+#include <algorithm>
 #include <iterator>
 
 namespace raft::quorum {
@@ -14,8 +15,7 @@ VoteResult both(VoteResult one, VoteResult other) {
 
 std::vector<NodeId> JointConfig::ids() const {
   std::vector<NodeId> all;
-  std::set_union(incoming.begin(), incoming.end(), outgoing.begin(), outgoing.end(),
-                 std::back_inserter(all));
+  std::ranges::set_union(incoming, outgoing, std::back_inserter(all));
   return all;
 }
 

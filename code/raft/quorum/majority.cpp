@@ -16,7 +16,7 @@ Index heldByMajority(std::span<Index> match) {
   // In descending order, the one at n/2 has n/2 before it: n/2 + 1 voters hold it. Only
   // that one has to be in its place.
   const auto middle = match.begin() + static_cast<std::ptrdiff_t>(match.size() / 2);
-  std::nth_element(match.begin(), middle, match.end(), std::greater<>());
+  std::ranges::nth_element(match, middle, std::greater<>());
   return *middle;
 }
 
@@ -32,21 +32,21 @@ MajorityConfig::MajorityConfig(std::initializer_list<NodeId> ids)
     : MajorityConfig(std::vector<NodeId>(ids)) {}
 
 MajorityConfig::MajorityConfig(std::vector<NodeId> ids) : ids_(std::move(ids)) {
-  std::sort(ids_.begin(), ids_.end());
-  ids_.erase(std::unique(ids_.begin(), ids_.end()), ids_.end());
+  std::ranges::sort(ids_);
+  ids_.erase(std::ranges::unique(ids_).begin(), ids_.end());
 }
 
 bool MajorityConfig::contains(NodeId id) const {
-  return std::binary_search(ids_.begin(), ids_.end(), id);
+  return std::ranges::binary_search(ids_, id);
 }
 
 void MajorityConfig::insert(NodeId id) {
-  const auto place = std::lower_bound(ids_.begin(), ids_.end(), id);
+  const auto place = std::ranges::lower_bound(ids_, id);
   if (place == ids_.end() || *place != id) ids_.insert(place, id);
 }
 
 void MajorityConfig::erase(NodeId id) {
-  const auto place = std::lower_bound(ids_.begin(), ids_.end(), id);
+  const auto place = std::ranges::lower_bound(ids_, id);
   if (place != ids_.end() && *place == id) ids_.erase(place);
 }
 

@@ -53,8 +53,7 @@ std::size_t Inflights::place(std::size_t nth) const {
 // Twice the room, at most the whole window. The oldest moves to the front, so that the
 // new room follows the newest.
 void Inflights::grow() {
-  std::rotate(ring_.begin(), ring_.begin() + static_cast<std::ptrdiff_t>(start_),
-              ring_.end());
+  std::ranges::rotate(ring_, ring_.begin() + static_cast<std::ptrdiff_t>(start_));
   start_ = 0;
   const std::size_t wanted = ring_.empty() ? 1 : 2 * ring_.size();
   ring_.resize(std::min(wanted, size_));

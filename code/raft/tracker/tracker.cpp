@@ -45,8 +45,8 @@ Config configFrom(const raftpb::ConfState& state) {
   Config config;
   for (const NodeId id : state.voters) config.voters.incoming.insert(id);
   for (const NodeId id : state.votersOutgoing) config.voters.outgoing.insert(id);
-  config.learners.insert(state.learners.begin(), state.learners.end());
-  config.learnersNext.insert(state.learnersNext.begin(), state.learnersNext.end());
+  config.learners.insert_range(state.learners);
+  config.learnersNext.insert_range(state.learnersNext);
   config.autoLeave = state.autoLeave;
   return config;
 }
@@ -77,17 +77,14 @@ bool ProgressTracker::isMember(NodeId id) const {
 
 std::vector<NodeId> ProgressTracker::voterNodes() const {
   std::vector<NodeId> ids;
-  std::set_union(config.voters.incoming.begin(), config.voters.incoming.end(),
-                 config.voters.outgoing.begin(), config.voters.outgoing.end(),
-                 std::back_inserter(ids));
+  std::ranges::set_union(config.voters.incoming, config.voters.outgoing,
+                         std::back_inserter(ids));
   return ids;
 }
 
 std::vector<NodeId> ProgressTracker::memberNodes() const {
-  const std::vector<NodeId> voters = voterNodes();
   std::vector<NodeId> ids;
-  std::set_union(voters.begin(), voters.end(), config.learners.begin(),
-                 config.learners.end(), std::back_inserter(ids));
+  std::ranges::set_union(voterNodes(), config.learners, std::back_inserter(ids));
   return ids;
 }
 

@@ -25,7 +25,7 @@ std::optional<base::Bytes> Reads::askAgain() {
 // All waiting reads began before the first attempt, so a response to any attempt is
 // valid.
 void Reads::confirm(const raft::ReadState& answer) {
-  if (std::ranges::find(asked_, answer.requestCtx) == asked_.end()) return;
+  if (!std::ranges::contains(asked_, answer.requestCtx)) return;
   for (Reader& reader : std::exchange(waiting_, {})) {
     confirmed_.emplace(answer.index, std::move(reader));
   }
