@@ -16,6 +16,7 @@
 #include "csp/select.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <utility>
 
 namespace csp {
@@ -81,9 +82,12 @@ void Selection::addToPollOrder(Case* live) {
 }
 
 void Selection::addToLockOrder(ChannelCore* core) {
-  if (std::ranges::contains(locks(), core)) return;
-  locks_[lockCount_++] = core;
-  std::ranges::sort(locks());
+  std::size_t place = lockCount_;
+  while (place > 0 && std::less<>{}(core, locks_[place - 1])) --place;
+  if (place > 0 && locks_[place - 1] == core) return;
+  for (std::size_t i = lockCount_; i > place; --i) locks_[i] = locks_[i - 1];
+  locks_[place] = core;
+  ++lockCount_;
 }
 
 Case* Selection::glance() {
