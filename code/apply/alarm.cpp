@@ -13,8 +13,7 @@
 namespace apply {
 
 bool State::has(pb::AlarmType alarm) const {
-  return std::any_of(alarms.begin(), alarms.end(),
-                     [&](const pb::AlarmMember& each) { return each.alarm == alarm; });
+  return std::ranges::contains(alarms, alarm, &pb::AlarmMember::alarm);
 }
 
 pb::AlarmResponse alarm(State& state, const pb::AlarmRequest& r) {

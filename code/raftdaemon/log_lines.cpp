@@ -73,9 +73,7 @@ void LogLines::operator()(raft::Level level, const std::string& line) const {
   if (level < least_) return;
   const csp::MutexLock lock(lock_);
   if (least_ == raft::Level::Debug) return write(level, line);
-  const auto has = [&line](const char* words) {
-    return line.find(words) != std::string::npos;
-  };
+  const auto has = [&line](const char* words) { return line.contains(words); };
   if (has(" switched to configuration ")) {
     const bool hasChanged = std::exchange(configuration_, line) != line;
     if (hasChanged && !isStarting_) write(level, line);

@@ -151,9 +151,7 @@ void checkPolicy(const rafthttp::TlsInfo& tls, bool usesTls, TlsFindings& findin
   for (const std::string& name : policy.unavailable) {
     findings.warnings.push_back("--cipher-suites: " + name + " is never negotiated");
   }
-  const auto isOfTls13 = [](const std::string& name) {
-    return name.find("_WITH_") == std::string::npos;
-  };
+  const auto isOfTls13 = [](const std::string& name) { return !name.contains("_WITH_"); };
   const auto listed = std::ranges::count_if(tls.cipherSuites, isOfTls13);
   if (policy.allowsTls13 && listed > 0 && listed < 3) {
     findings.warnings.emplace_back(

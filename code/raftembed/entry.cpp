@@ -3,7 +3,7 @@
 
 #include <random>
 
-#include "rafthttp/incoming.hpp"
+#include "base/endian.hpp"
 
 namespace raftembed {
 namespace {
@@ -20,8 +20,8 @@ std::uint64_t randomId() {
 
 std::string encode(const Entry& entry) {
   std::string data(kEntryMark);
-  rafthttp::putNumber(data, entry.session);
-  rafthttp::putNumber(data, entry.sequence);
+  data += base::bigEndian(entry.session);
+  data += base::bigEndian(entry.sequence);
   data += entry.command;
   return data;
 }
@@ -29,12 +29,9 @@ std::string encode(const Entry& entry) {
 std::optional<Entry> decode(std::string_view data) {
   if (!data.starts_with(kEntryMark)) return std::nullopt;
   data.remove_prefix(kEntryMark.size());
-  rafthttp::Incoming in;
-  in.add(data.substr(0, kRequestIdBytes));
-  const auto session = in.number();
-  const auto sequence = in.number();
-  if (!session || !sequence) return std::nullopt;
-  return Entry{*session, *sequence, data.substr(kRequestIdBytes)};
+  if (data.size() < kRequestIdBytes) return std::nullopt;
+  return Entry{base::readBigEndian(data), base::readBigEndian(data.substr(8)),
+               data.substr(kRequestIdBytes)};
 }
 
 }  // namespace raftembed

@@ -11,8 +11,7 @@ std::string beginningOf(const mvcc::KeyRange& keys) {
   const auto& [key, end] = keys;
   if (end.empty()) return key;
   if (end == std::string(1, '\0')) return {};
-  return {key.begin(),
-          std::mismatch(key.begin(), key.end(), end.begin(), end.end()).first};
+  return {key.begin(), std::ranges::mismatch(key, end).in1};
 }
 
 }  // namespace

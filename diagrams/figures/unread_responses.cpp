@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/endian.hpp"
 #include "grpc/framing.hpp"
 #include "grpc/session.hpp"
 #include "recording.hpp"
@@ -22,11 +23,7 @@ constexpr char kEndStream = 1;
 constexpr char kEndHeaders = 4;
 
 std::string bigEndian(std::size_t number) {
-  std::string bytes;
-  for (const unsigned shift : {24U, 16U, 8U, 0U}) {
-    bytes += static_cast<char>(number >> shift);
-  }
-  return bytes;
+  return base::bigEndian(number).substr(4);
 }
 
 std::string frame(Frame type, char flags, std::uint32_t stream, const std::string& body) {

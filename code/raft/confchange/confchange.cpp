@@ -16,8 +16,7 @@ using base::Result;
 std::size_t symmetricDifference(const quorum::MajorityConfig& one,
                                 const quorum::MajorityConfig& other) {
   std::vector<NodeId> ids;
-  std::set_symmetric_difference(one.begin(), one.end(), other.begin(), other.end(),
-                                std::back_inserter(ids));
+  std::ranges::set_symmetric_difference(one, other, std::back_inserter(ids));
   return ids.size();
 }
 
@@ -55,9 +54,7 @@ void checkInvariants(const Members& members) {
   const tracker::Config& config = members.config;
   const tracker::ProgressMap& progress = members.progress;
   const auto hasProgress = [&](NodeId id) { return progress.contains(id); };
-  const auto all = [](const auto& ids, const auto& holds) {
-    return std::all_of(ids.begin(), ids.end(), holds);
-  };
+  const auto& all = std::ranges::all_of;
 
   RAFT_CHECK(all(config.voters.ids(), hasProgress), "every voter has a Progress");
   RAFT_CHECK(all(config.learners, hasProgress), "every learner has a Progress");

@@ -76,10 +76,7 @@ bool ProgressTracker::isMember(NodeId id) const {
 }
 
 std::vector<NodeId> ProgressTracker::voterNodes() const {
-  std::vector<NodeId> ids;
-  std::ranges::set_union(config.voters.incoming, config.voters.outgoing,
-                         std::back_inserter(ids));
-  return ids;
+  return config.voters.ids();
 }
 
 std::vector<NodeId> ProgressTracker::memberNodes() const {

@@ -183,8 +183,7 @@ Result<bool> isMemberBootstrapped(const std::vector<MemberInfo>& members,
 #if STAGE >= SEAT
     // A member that was added to an etcd cluster has no name until it has started. It may
     // have no client URLs even then.
-    const bool isFounder =
-        std::ranges::find(members, identity.id, &MemberInfo::id) != members.end();
+    const bool isFounder = std::ranges::contains(members, identity.id, &MemberInfo::id);
     if (!isFounder && !member.name.empty()) return true;
 #endif
     return member.isPromoted || !member.clientUrls.empty();

@@ -214,8 +214,7 @@ class ThrottledDirectory final : public fs::Directory {
   fs::Result<fs::FilePtr> throttled(const std::string& name,
                                     fs::Result<fs::FilePtr> file) {
     if (!file) return file;
-    const bool isLarge =
-        name.find(snap::kEnd) != std::string::npos || name.ends_with(snap::kBeside);
+    const bool isLarge = name.contains(snap::kEnd) || name.ends_with(snap::kBeside);
     return fs::FilePtr(
         std::make_unique<ThrottledFile>(*std::move(file), isLarge, reclaimer_));
   }
