@@ -50,11 +50,6 @@ class AuthCategory final : public std::error_category {
         return "auth: authentication failed, password was given for no password user";
       case Errc::NoPasswordHash:
         return "the entry has a plain password, which this program cannot hash";
-#if STAGE >= JOIN_ETCD
-      case Errc::RevisionBehind:
-        return "its auth revision is ahead of this member's, because an older etcd has "
-               "accepted a password or a permission that newer releases reject";
-#endif
     }
     return "unknown error";
   }

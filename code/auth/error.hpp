@@ -33,9 +33,6 @@ enum class Errc {
   AuthOldRevision,       ///< The store changed after the user was identified.
   NoPasswordUser,        ///< The user has no password, or the new one is unusable.
   NoPasswordHash,        ///< An entry has a plain password, and Hooks cannot hash it.
-#if STAGE >= JOIN_ETCD
-  RevisionBehind,  ///< Unused, but functions in readers' older trees may name it.
-#endif
 };
 
 /// Makes `Errc` usable wherever an Error is expected.

@@ -58,7 +58,7 @@ server::Error Process::start(std::chrono::milliseconds now) {
   if (!found) return found.error();
   const server::Error refusal = server::repair(disk, *found, limits_.segmentSize, {});
   if (refusal) return refusal;
-  memory_ = std::make_unique<Memory>(id_, now, hasFile_);
+  memory_ = std::make_unique<Memory>(hasFile_);
   auto member =
       server::openDiagnosed(disk, *std::move(found), id_, memory_->state, limits_);
   if (!member) {

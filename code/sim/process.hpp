@@ -48,8 +48,7 @@ struct ClientWrite {
 
 /// The volatile state of a process. Its store is either raftkv's or etcd's.
 struct Memory : Scheduling {
-  Memory(raft::NodeId id, std::chrono::milliseconds now, bool hasFile)
-      : store(hasFile), state(cluster, store.application()), reads(id, now) {}
+  explicit Memory(bool hasFile) : store(hasFile), state(cluster, store.application()) {}
 
   /// Returns the last entry that the store has applied.
   raft::Index applied() const { return driver->applier().progress().applied; }
@@ -57,7 +56,6 @@ struct Memory : Scheduling {
   server::Cluster cluster{2};  ///< Two learners can outnumber the voters that answer.
   Store store;
   server::State state;
-  server::Reads reads;  ///< Unused, but functions in readers' older trees may name it.
   std::optional<server::Member> member = {};
   std::unique_ptr<server::Driver> driver = {};
   std::vector<ClientWrite> writes = {};
@@ -93,7 +91,7 @@ class StoreInAFile final : public server::Application {
 
 /// The volatile state of a process.
 struct Memory : Scheduling {
-  Memory(raft::NodeId /*id*/, std::chrono::milliseconds /*now*/, bool hasFile)
+  explicit Memory(bool hasFile)
       : state(cluster, hasFile ? static_cast<server::Application&>(inAFile) : store) {}
 
   /// Returns the last entry that the store has applied.

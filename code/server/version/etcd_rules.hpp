@@ -64,10 +64,6 @@ class EtcdRules {
   /// three such messages in a row are dropped.
   bool prepareFor(const raftpb::Message& m);
 
-  /// Does nothing and returns true. A reader's tree that was started with release 1.1.0
-  /// may call it from a function that the reader wrote.
-  bool holdBack(raftpb::Message&, raft::Index) { return true; }
-
   /// Records a response to `/version`. If a peer may be an etcd and no release is known,
   /// it also asks `peer` for the releases that `peer` has stored.
   void onReport(const MemberInfo& peer, const PeerVersion& version);

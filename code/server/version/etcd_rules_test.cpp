@@ -401,14 +401,6 @@ TEST_F(RulesOfANewMember, AdmitAnUpdateFromAnUnreachableSenderAtTheFourthAttempt
   }
 }
 
-TEST_F(RulesOfANewMember, HoldNothingBack) {
-  cluster_.apply({.changes = {{ConfChangeType::ConfChangeAddLearnerNode, 4}}});
-  cluster_.setUndecided(4, true);
-  raftpb::Message m = appendOf(3, promotion());
-  EXPECT_TRUE(rules_.holdBack(m, m.index));
-  EXPECT_EQ(m.entries.size(), 1U);
-}
-
 TEST_F(RulesOfANewMember, CountARemovedEtcdForEarlierEntries) {
   peers_.clear();
   rules_.releases().set(2, {.release = {{3, 5}, 9}});
