@@ -185,8 +185,8 @@ Error Member::makeSnapshot() {
 }
 
 #if STAGE >= SERVER
-// One Ready may hold a hundred acknowledgements. Only the last, which implies the earlier
-// ones, is sent.
+// One Ready may hold a hundred acknowledgements. Only the last is sent. It normally
+// implies the earlier ones, and otherwise Raft treats those as lost messages.
 void Member::sendAll(const std::vector<raftpb::Message>& messages, const Send& send) {
   const auto isAnswer = [](const raftpb::Message& m) {
     return m.type == raftpb::MessageType::MsgAppResp;
