@@ -66,9 +66,11 @@ class RaftCategory final : public std::error_category {
       case Errc::StepMalformed:
         return "raft: cannot step a message that no node would send";
 #endif
+#if STAGE >= SERVER
+      case Errc::TimeoutDueToLeaderFail:
+        return "request timed out, possibly due to previous leader failure";
+#endif
 #if STAGE >= API
-      case Errc::ProposalRejected:
-        return "the proposal was rejected by this member's Raft";
       case Errc::ProposalWithdrawn:
         return "the proposal was withdrawn before it reached Raft";
 #endif

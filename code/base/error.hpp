@@ -22,10 +22,8 @@ enum class Errc {
   DeadlineExceeded,  ///< the caller's time ran out (Go's context.DeadlineExceeded)
 #if STAGE >= FRONT_DOOR
 
-  /// The node rejected this proposal, so it may be retried (raft.go). Do not retry if the
-  /// call also waited for the entry to be applied: the entry may still be applied.
-  ProposalDropped,
-  Stopped,  ///< the node has stopped (node.go)
+  ProposalDropped,  ///< the proposal is in no log, and may be retried (raft.go)
+  Stopped,          ///< the node has stopped (node.go)
 #endif
 #if STAGE >= MESSAGES
 
@@ -56,12 +54,16 @@ enum class Errc {
   StepMisdelivered,  ///< a message for another node
   StepMalformed,     ///< a message that no node that keeps the rules would send
 #endif
+#if STAGE >= SERVER
+
+  /// The wait for a proposed entry has ended without a result, usually because the leader
+  /// has changed. The entry may have been applied, or may be applied later.
+  TimeoutDueToLeaderFail = 27,
+#endif
 #if STAGE >= API
 
-  /// This member's Raft dropped the proposal, so it is in no log. A call that also waits
-  /// for the entry to be applied returns this error instead of ProposalDropped.
-  ProposalRejected,
-  ProposalWithdrawn,  ///< The proposal has not reached Raft, and may be offered again.
+  /// The proposal has not reached Raft, and may be offered again. 25 is no longer used.
+  ProposalWithdrawn = 26,
 #endif
 };
 

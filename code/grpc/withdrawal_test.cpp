@@ -84,7 +84,7 @@ class AgeOfHttp1Request : public testing::TestWithParam<std::string> {
   }
 
   raftnet::HttpCall next() { return *calls_.recv(); }
-  bool isNextAbandoned() { return next().request().isAbandoned(); }
+  bool isNextAbandoned() { return next().request().isOver(); }
 
   // The slack allows for the kernel's coarse clock.
   static bool countsFromAfter(csp::TimePoint start, const raftnet::HttpCall& call) {
@@ -147,7 +147,7 @@ TEST_P(AgeOfHttp1Request, IncludesTheWaitOfABodyWhoseEndIsStillAtTheClient) {
   sender.join();
   const raftnet::HttpCall call = next();
   EXPECT_TRUE(eventually([&] { return call.request().hasHungUp(); }));
-  EXPECT_TRUE(call.request().isAbandoned());
+  EXPECT_TRUE(call.request().isOver());
 }
 
 TEST_P(AgeOfHttp1Request, IncludesASlowHeaderButDoesNotDropAClientThatWaits) {
@@ -163,7 +163,7 @@ TEST_P(AgeOfHttp1Request, IncludesASlowHeaderButDoesNotDropAClientThatWaits) {
   client.write(request.substr(line));
   const raftnet::HttpCall call = next();
   EXPECT_GE(call.request().timeToRead, raftnet::kMinAbandonedAge);
-  EXPECT_FALSE(call.request().isAbandoned());
+  EXPECT_FALSE(call.request().isOver());
 }
 
 TEST_P(AgeOfHttp1Request, ExcludesTheAgeOfTheConnectionAndAPauseBeforeTheRequest) {

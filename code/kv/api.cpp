@@ -14,9 +14,6 @@
 #include "kv/state_api.hpp"
 #include "kv/store_metrics.hpp"
 #include "raftdaemon/admin_api.hpp"
-#if STAGE >= API
-#include "raftdaemon/departure.hpp"
-#endif
 #include "raftnet/batcher.hpp"
 #include "raftnet/responses.hpp"
 #if STAGE >= API
@@ -99,10 +96,9 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
                                      Store& store, Request& together,
                                      std::vector<HttpCall>& calls) {
   const auto isDeparted = [&](const HttpCall& call) {
-    return raftdaemon::hasLeft(call.request(), server);
+    return server.hasLeft(call.request(), call.request().came);
   };
-  const auto isWanted = [&] { return std::ranges::none_of(calls, isDeparted); };
-  const auto currentEntry = [&]() -> std::optional<std::string> {
+  const auto dropDeparted = [&] {
     for (auto i = std::ssize(calls); i-- > 0;) {
       const auto call = calls.begin() + i;
       if (!isDeparted(*call)) continue;
@@ -110,14 +106,28 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
       calls.erase(call);
       together.changes.erase(together.changes.begin() + i);
     }
-    if (calls.empty()) return std::nullopt;
-    return together.encode(server.format());
+    return !calls.empty();
   };
-  const auto applied = server::offerAndWait(ctx, server, store.applied, together.id,
-                                            isWanted, currentEntry);
-  const bool isRejected = applied.error() == std::errc::no_buffer_space ||
-                          applied.error() == base::Errc::ProposalRejected;
-  return isRejected ? Error(base::Errc::ProposalDropped) : applied;  // the API's text
+  const auto applied = server::offerAndWait(
+      ctx, server, store.applied, together.id,
+      [&] { return together.encode(server.format()); },
+      [&] { return std::ranges::none_of(calls, isDeparted); }, dropDeparted);
+  const bool isQueueFull = applied.error() == std::errc::no_buffer_space;
+  return isQueueFull ? Error(base::Errc::ProposalDropped) : applied;
+}
+
+// During an outage, all workers wait for Raft. The calls of departed clients would
+// meanwhile keep their memory and their connections, and so exclude other clients.
+Queue withoutDeparted(const Queue& queue,
+                      const std::function<bool(const HttpRequest&)>& hasLeft) {
+  const auto sweep = [queue, hasLeft] {
+    const auto isDeparted = [&](const HttpCall& call) { return hasLeft(call.request()); };
+    for (HttpCall& call : queue->extract(isDeparted)) {
+      call.answer(raftnet::responseFor(base::Errc::Canceled));
+    }
+  };
+  const auto timer = std::make_shared<csp::RepeatingTimer>(server::kMaxOfferTime, sweep);
+  return {timer, queue.get()};  // the result owns the timer, which owns the queue
 }
 
 #endif
@@ -172,13 +182,21 @@ bool isSerializable(const HttpRequest& request) {
 }  // namespace
 
 raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
-                                   Store& store) {
+                                   Store& store, std::function<bool()> isDataDeleted) {
   const Pool pool = std::make_shared<raftnet::WorkerPool>();
   const auto metrics = [flags, &store] { return metricsOf(flags, store); };
   const auto others = raftdaemon::newMemberApi(
       flags, server, {.paths = kPaths, .metrics = metrics, .workers = pool});
+#if STAGE >= API
+  const Queue writers = withoutDeparted(
+      newWriters(pool, server, store),
+      [&server](const auto& request) { return server.hasLeft(request, request.came); });
+  const Queue readers =
+      withoutDeparted(newReaders(pool, server, store), &HttpRequest::isOver);
+#else
   const Queue writers = newWriters(pool, server, store);
   const Queue readers = newReaders(pool, server, store);
+#endif
   const Queue local = newBatchingQueue(pool, WorkClass::Short, [&store](auto calls) {
     for (HttpCall& call : calls) call.answer(get(call.request(), store));
   });
@@ -198,6 +216,9 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
     if (!isRead && request.method != "PUT" && request.method != "DELETE") {
       return call.answer(raftnet::notFound());
     }
+    if (!isRead && isDataDeleted()) {
+      return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
+    }
     if (auto refusal = quotaError(call, flags, store)) return call.answer(*refusal);
     const auto& read = isSerializable(request) ? local : readers;
     (isRead ? read : writers)->add(std::move(call));
@@ -207,18 +228,6 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
 raftnet::HttpServer::Handle newApi(const std::string& name, server::Server& server,
                                    Store& store) {
   return newApi(Flags{.name = name}, server, store);
-}
-
-raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
-                                   Store& store, std::function<bool()> isDataDeleted) {
-  return [isDataDeleted, api = newApi(flags, server, store)](HttpCall call) {
-    const HttpRequest& request = call.request();
-    const bool isWrite = request.method == "PUT" || request.method == "DELETE";
-    if (isWrite && request.path.starts_with(kKeys) && isDataDeleted()) {
-      return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
-    }
-    api(std::move(call));
-  };
 }
 
 }  // namespace kv

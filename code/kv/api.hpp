@@ -22,15 +22,12 @@
 
 namespace kv {
 
-/// Returns the handler for all routes of raftkv. `server` and `store` must outlive it.
-raftnet::HttpServer::Handle newApi(const raftdaemon::Flags& flags, server::Server& server,
-                                   Store& store);
+/// Returns the handler for all routes of raftkv. `server` and `store` must outlive it. It
+/// rejects all writes of keys while `isDataDeleted` returns true.
+raftnet::HttpServer::Handle newApi(
+    const raftdaemon::Flags& flags, server::Server& server, Store& store,
+    std::function<bool()> isDataDeleted = [] { return false; });
 raftnet::HttpServer::Handle newApi(const std::string& name, server::Server& server,
                                    Store& store);
-
-/// Returns the same handler, except that it rejects all writes of keys while
-/// `isDataDeleted` returns true.
-raftnet::HttpServer::Handle newApi(const raftdaemon::Flags& flags, server::Server& server,
-                                   Store& store, std::function<bool()> isDataDeleted);
 
 }  // namespace kv

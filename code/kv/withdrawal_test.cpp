@@ -106,6 +106,18 @@ TEST_F(DepartedClients, LoseTheirWritesButTheRestOfTheBatchIsApplied) {
   EXPECT_FALSE(store.get("departing") || store.get("blocker"));
 }
 
+TEST_F(DepartedClients, AreFreedWhileAllWorkersWaitForOtherClients) {
+  const std::string batch(raftnet::kMaxBatchBytes, 'w');
+  std::array<int, 8> writers{};
+  for (int& each : writers) each = send("PUT /kv/waiting", batch);
+  for (int i = 0; i < 8; ++i) send("GET /kv/waiting", batch);
+  EXPECT_EQ(leave(send("PUT /kv/departing")), "503");
+  EXPECT_EQ(leave(send("GET /kv/old", "")), "503");
+  elect();
+  for (const int each : writers) EXPECT_EQ(statusAt(each), "204");
+  EXPECT_FALSE(store.get("departing"));
+}
+
 TEST_F(DepartedClients, LoseAWriteThatWaitedInTheSocketButNotAYoungOne) {
   elect();
   EXPECT_EQ(statusAt(send("PUT /kv/old", "patient")), "204");

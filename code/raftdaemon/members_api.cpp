@@ -9,9 +9,6 @@
 #include <string_view>
 
 #include "base/text.hpp"
-#if STAGE >= API
-#include "raftdaemon/departure.hpp"
-#endif
 #include "rafthttp/http.hpp"
 #include "rafthttp/ids.hpp"
 #include "rafthttp/urls.hpp"
@@ -84,8 +81,8 @@ raftnet::HttpResponse change(const raftnet::HttpRequest& request, server::Server
   }
   const raftnet::Deadline deadline(request);
 #if STAGE >= API
-  const server::ClientContext client(deadline.ctx,
-                                     [&] { return hasLeft(request, server); });
+  const server::ClientContext client(
+      deadline.ctx, [&] { return server.hasLeft(request, request.came); });
   return responseToChange(server.changeMembers(client.get(), type, member));
 #else
   return responseToChange(server.changeMembers(deadline.ctx, type, member));

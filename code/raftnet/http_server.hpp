@@ -60,7 +60,7 @@ struct HttpRequest {
   csp::Duration timeToRead = {};
 
   /// Returns whether the request has the age kMinAbandonedAge and its client has hung up.
-  bool isAbandoned() const {
+  bool isOver() const {
     return csp::Clock::now() - came + timeToRead >= kMinAbandonedAge && hasHungUp();
   }
 #endif

@@ -14,17 +14,15 @@
 #include <chrono>
 #include <cstdint>
 #include <functional>
-#include <memory>
-#include <optional>
 #include <string>
 #include <utility>
 
-#include "csp/thread_safety.hpp"
+#include "csp/repeating_timer.hpp"
 #include "server/propose.hpp"
 
 namespace server {
 
-/// A proposer that waits for the event loop looks for departed clients this often.
+/// Proposers and queues look for departed clients this often.
 inline constexpr std::chrono::milliseconds kMaxOfferTime{100};
 
 /// Calls Server::proposeAll for at most kMaxOfferTime. Returns ProposalWithdrawn if the
@@ -41,22 +39,30 @@ inline Error offerBriefly(const csp::Context& ctx, Server& server,
   return ctx.err() ? ctx.err() : base::Errc::ProposalWithdrawn;
 }
 
-/// Like proposeAndWait, but for an entry with the writes of clients. Before each offer,
-/// `currentEntry` returns the entry for the clients that still wait, or nothing if all
-/// have left; the result is then Canceled. The other errors are those of submitAndWait
-/// and Server::proposeAll.
+/// Repeats `offer` for as long as it returns ProposalWithdrawn, and returns its last
+/// result. Between two offers, `dropDeparted` removes the writes whose clients have left,
+/// and returns whether a write remains. If none remains, the result is Canceled.
+template <class Offer, class DropDeparted>
+Error offerUntilTaken(Offer offer, DropDeparted dropDeparted) {
+  do {
+    const Error error = offer();
+    if (error != base::Errc::ProposalWithdrawn) return error;
+  } while (dropDeparted());
+  return base::Errc::Canceled;
+}
+
+/// Like proposeAndWait, but for an entry with the writes of clients. `entry` encodes the
+/// writes that `dropDeparted` has not removed: see offerUntilTaken. The other errors are
+/// those of submitAndWait and Server::proposeAll.
 template <class T>
 Result<T> offerAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
-                       std::uint64_t id, const node::IsWanted& isWanted,
-                       const std::function<std::optional<std::string>()>& currentEntry) {
-  const auto submit = [&]() -> Error {
-    while (std::optional<std::string> entry = currentEntry()) {
-      const Error error =
-          offerBriefly(ctx, server, {{.data = *std::move(entry)}}, isWanted);
-      if (error != base::Errc::ProposalWithdrawn) return error;
-    }
-    return base::Errc::Canceled;
+                       std::uint64_t id, const std::function<std::string()>& entry,
+                       const node::IsWanted& isWanted,
+                       const std::function<bool()>& dropDeparted) {
+  const auto offer = [&] {
+    return offerBriefly(ctx, server, {{.data = entry()}}, isWanted);
   };
+  const auto submit = [&] { return offerUntilTaken(offer, dropDeparted); };
   ++server.metrics().proposalsPending;
   Result<T> result = submitAndWait(ctx, server, waits, id, submit);
   --server.metrics().proposalsPending;
@@ -71,35 +77,19 @@ class ClientContext {
  public:
   /// The timer thread calls `hasLeft` every 5 ms until this object is destroyed, so the
   /// function must not block.
-  ClientContext(const csp::Context& parent, std::function<bool()> hasLeft)
-      : state_(new State{csp::withCancel(parent), {}, std::move(hasLeft)}) {
-    poll(state_);
-  }
-  ~ClientContext() {
-    const csp::MutexLock lock(state_->lock);
-    state_->child.cancel();
-    state_->hasLeft = nullptr;
-  }
-  ClientContext(const ClientContext&) = delete;
+  ClientContext(const csp::Context& parent, const std::function<bool()>& hasLeft)
+      : child_(csp::withCancel(parent)),
+        poll_(std::chrono::milliseconds(5), [this, hasLeft] {
+          if (hasLeft()) child_.cancel();
+        }) {}
+  ~ClientContext() { child_.cancel(); }
 
   /// Returns the context.
-  const csp::Context& get() const { return state_->child.context; }
+  const csp::Context& get() const { return child_.context; }
 
  private:
-  struct State {
-    const csp::Cancellable child;
-    csp::AnnotatedMutex lock;
-    std::function<bool()> hasLeft RAFT_GUARDED_BY(lock);  // empty after the destructor
-  };
-
-  static void poll(const std::shared_ptr<State>& state) {
-    const csp::MutexLock lock(state->lock);
-    if (!state->hasLeft) return;
-    if (state->hasLeft()) return state->child.cancel();
-    csp::Timer(csp::fromNow(std::chrono::milliseconds(5)), [state] { poll(state); });
-  }
-
-  const std::shared_ptr<State> state_;
+  const csp::Cancellable child_;
+  const csp::RepeatingTimer poll_;
 };
 
 }  // namespace server

@@ -17,12 +17,12 @@ namespace server {
 
 /// Calls `submit`, which proposes entries and returns an Error, and waits until this
 /// member has applied the entry with the request ID `id`. The application triggers `id`
-/// in `waits` with the result. Returns ProposalDropped if an entry of a later term is
-/// applied first, unless the former leader forwards the entry after a leadership
+/// in `waits` with the result. Returns TimeoutDueToLeaderFail if an entry of a later term
+/// is applied first, unless the former leader forwards the entry after a leadership
 /// transfer.
 ///
-/// After any error, including ProposalDropped, the entry may have been applied or may be
-/// applied later. Do not retry unless applying the entry twice is harmless.
+/// Only `submit` returns ProposalDropped, after which a retry is safe. After any other
+/// error, the entry may have been applied or may be applied later.
 template <class T, class Submit>
 Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                         std::uint64_t id, Submit submit) {
@@ -30,16 +30,16 @@ Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& wa
   const auto done = [](T result) { return Result<T>(std::move(result)); };
   const auto cancelled = [&] { return Result<T>(ctx.err()); };
   const auto stopped = [] { return Result<T>(base::Errc::Stopped); };
-  const auto dropped = [] { return Result<T>(base::Errc::ProposalDropped); };
+  const auto lost = [] { return Result<T>(base::Errc::TimeoutDueToLeaderFail); };
   const auto waitUntil = [&](const auto& isLost) {
-    return csp::select(csp::recv(applied, done), csp::recv(isLost, dropped),
+    return csp::select(csp::recv(applied, done), csp::recv(isLost, lost),
                        csp::recv(ctx.done(), cancelled),
                        csp::recv(server.done(), stopped));
   };
   Error error = ctx.err();  // the deadline may have passed while the request was queued
   if (!error) error = submit();
   Result<T> result = error ? Result<T>(error) : waitUntil(server.termIsOver());
-  if (!error && result.error() == base::Errc::ProposalDropped) {
+  if (result.error() == base::Errc::TimeoutDueToLeaderFail) {
     result = waitUntil(csp::after(server.transferTimeLeft()));
   }
   if (result) return result;
@@ -48,8 +48,8 @@ Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& wa
 }
 
 /// Proposes one entry that contains the request ID `id`, waits as submitAndWait() does,
-/// and counts the proposal in the server's metrics. A retry after any error can apply
-/// the entry twice.
+/// and counts the proposal in the server's metrics. A retry after any error but
+/// ProposalDropped can apply the entry twice.
 template <class T>
 Result<T> proposeAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                          std::uint64_t id, std::string entry) {

@@ -76,7 +76,7 @@ class Server final : public rafthttp::Raft {
 
 #if STAGE >= API
   /// Proposes several entries in one message, so they are appended consecutively or not
-  /// at all, and waits for the verdict of this member's Raft. Returns ProposalRejected if
+  /// at all, and waits for the verdict of this member's Raft. Returns ProposalDropped if
   /// Raft drops them, std::errc::no_buffer_space while the apply queue is full, and
   /// otherwise the errors of node::Node::offer. The caller is not notified if the leader
   /// drops a forwarded proposal.
@@ -87,6 +87,14 @@ class Server final : public rafthttp::Raft {
   /// `then`.
   bool hasLackedLeaderSince(csp::TimePoint then) const {
     return lead() == raft::kNone || leaderKnownAt_.load() > then;
+  }
+
+  /// Returns whether the client of a write that arrived at `came` has left. After a
+  /// change of leader, every hang-up counts, because the write could otherwise replace a
+  /// newer one. `Call` is grpc::Call or raftnet::HttpRequest.
+  template <class Call>
+  bool hasLeft(const Call& call, csp::TimePoint came) const {
+    return hasLackedLeaderSince(came) ? call.hasHungUp() : call.isOver();
   }
 
   /// Returns the term as of the last Ready, without asking the node.

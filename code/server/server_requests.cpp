@@ -58,8 +58,7 @@ Error Server::proposeAll(const csp::Context& ctx, raftpb::Entries entries,
                          const node::IsWanted& isWanted) {
   if (!driver_->acceptsProposals()) return make_error_code(std::errc::no_buffer_space);
   const auto offer = [&] { return node_->offer(ctx, std::move(entries), isWanted); };
-  const Error verdict = transfer_.pass(ctx, offer);
-  return verdict == base::Errc::ProposalDropped ? base::Errc::ProposalRejected : verdict;
+  return transfer_.pass(ctx, offer);
 }
 
 // The ReadConfirmer does not retry, so after a heartbeat interval the caller asks Raft.

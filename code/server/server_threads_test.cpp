@@ -4,6 +4,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -198,32 +199,52 @@ TEST_F(ServerThreads, TransferHoldsBackProposalsButNoOtherMessages) {
   client.join();
 }
 
-// The test repeats the elections, because the proposer starts to wait at an unknown time.
-TEST_F(ServerThreads, ProposalIsDroppedWhenAnEntryOfALaterTermIsApplied) {
+// The member leads, follows, and sees further elections. They are repeated because the
+// proposer starts to wait at an unknown time.
+TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
+  options_.limits.maxUncommittedBytes = 4;
   prepare({1, 2});
   start();
-  WaitsFor<int> waits;
-  std::atomic<bool> hasReturned = false;
-  csp::Thread client([&] {
-    EXPECT_EQ(submitAndWait({}, *server_, waits, 5, [] { return Error(); }).error(),
-              base::Errc::ProposalDropped);
-    hasReturned = true;
-  });
-  raft::Term term = 1;
-  EXPECT_TRUE(eventually([&] {
-    const raft::Index last = kSnapshotIndex + term - 1;
+  Waits waits;
+  std::map<std::string, Error> errors;
+  const auto propose = [&](const std::string& entry) {
+    errors[entry] = proposeAndWait({}, *server_, waits, 5, entry).error();
+  };
+  electWithTheVoteOf(2);
+  ASSERT_FALSE(server_->propose({}, "milk"));
+  propose("eggs");  // exceeds the limit
+  raft::Term term = 2;
+  raft::Index last = kSnapshotIndex + 2;
+  const auto commitInNextTerm = [&](base::Bytes data) {
     receive({.type = MessageType::MsgApp,
              .from = 2,
              .term = term + 1,
              .logTerm = term,
              .index = last,
-             .entries = {{.term = term + 1, .index = last + 1}},
+             .entries = {{.term = term + 1, .index = last + 1, .data = std::move(data)}},
              .commit = last + 1});
-    ++term;
+    ++term, ++last;
+  };
+  commitInNextTerm({});
+  std::atomic<bool> hasReturned = false;
+  csp::Thread client([&] {
+    propose("tea");
+    hasReturned = true;
+  });
+  const raftpb::Entries delayed = awaitProposals(2);
+  EXPECT_TRUE(eventually([&] {
+    commitInNextTerm({});
     return hasReturned.load();
   }));
+  for (const raftpb::Entry& entry : delayed) commitInNextTerm(entry.data);
+  EXPECT_TRUE(eventually([&] { return lines_.text().contains("tea"); }));
   server_->stop();
   client.join();
+  for (const auto& [entry, error] : errors) {
+    EXPECT_EQ(error == base::Errc::ProposalDropped, !lines_.text().contains(entry))
+        << entry << ": " << error.message();
+  }
+  EXPECT_EQ(errors["tea"], base::Errc::TimeoutDueToLeaderFail);
 }
 
 TEST_F(ServerThreads, FailedSnapshotTransferMakesTheLeaderSendTheSnapshotAgain) {

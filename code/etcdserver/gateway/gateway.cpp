@@ -195,7 +195,7 @@ class JsonCall final : public grpc::Call {
 
   bool isOver() const override {
     if (hasEnded_) return true;
-    return call_.http2Stream() != nullptr ? hasHungUp() : call_.request().isAbandoned();
+    return call_.http2Stream() != nullptr ? hasHungUp() : call_.request().isOver();
   }
   bool hasHungUp() const override { return hasEnded_ || call_.request().hasHungUp(); }
 
@@ -242,7 +242,7 @@ void passOnWebSocket(raftnet::HttpCall call, const grpc::Handle& handle,
 
 #endif
 void passOnPost(raftnet::HttpCall call, const grpc::Handle& handle, TakeSlot takeSlot) {
-  if (call.request().isAbandoned()) {  // parsing a backlog would delay other clients
+  if (call.request().isOver()) {  // parsing a backlog would delay other clients
     return call.answer(jsonError({Code::Canceled, "context canceled"}));
   }
   auto asked = translate(call.request());

@@ -87,15 +87,13 @@ grpc::Status statusOf(base::Error why) {
   if (why.category() == notFound.category()) {
     return {Code::FailedPrecondition, "etcdserver: " + why.message()};
   }
-  if (why == base::Errc::ProposalRejected)
-    return {Code::Unknown, "raft proposal dropped"};
+  if (why == base::Errc::ProposalDropped) return {Code::Unknown, why.message()};
   if (why == base::Errc::Canceled) return {Code::Canceled, why.message()};
   if (why == base::Errc::DeadlineExceeded) {
     return {Code::Unavailable, "etcdserver: request timed out"};
   }
-  if (why == base::Errc::ProposalDropped) {
-    return {Code::Unavailable,
-            "etcdserver: request timed out, possibly due to previous leader failure"};
+  if (why == base::Errc::TimeoutDueToLeaderFail) {
+    return {Code::Unavailable, "etcdserver: " + why.message()};
   }
   if (why == base::Errc::Stopped)
     return {Code::Unavailable, "etcdserver: server stopped"};

@@ -22,14 +22,16 @@ using grpc::Status;
 
 // INV-API-1
 TEST(Rpctypes, UnknownOutcomeMapsToUnavailable) {
-  for (const auto why :
-       {base::Errc::DeadlineExceeded, base::Errc::ProposalDropped, base::Errc::Stopped}) {
+  for (const auto why : {base::Errc::DeadlineExceeded, base::Errc::TimeoutDueToLeaderFail,
+                         base::Errc::Stopped}) {
     EXPECT_EQ(statusOf(why).code, Code::Unavailable);
   }
 }
 
 TEST(Rpctypes, ErrorsHaveEtcdsCodesAndTexts) {
   using etcdserverpb::Errc;
+  EXPECT_EQ(statusOf(base::Errc::ProposalDropped),
+            (Status{Code::Unknown, "raft proposal dropped"}));
   EXPECT_EQ(statusOf(mvcc::Errc::Compacted),
             (Status{Code::OutOfRange,
                     "etcdserver: mvcc: required revision has been compacted"}));
@@ -81,7 +83,7 @@ TEST(RpctypesCodes, OfErrorsFromLowerLayersComeWithEtcdsTexts) {
       {std::make_error_code(std::errc::no_buffer_space), ResourceExhausted,
        "too many requests"},
       {base::Errc::DeadlineExceeded, Unavailable, "request timed out"},
-      {base::Errc::ProposalDropped, Unavailable,
+      {base::Errc::TimeoutDueToLeaderFail, Unavailable,
        "request timed out, possibly due to previous leader failure"},
       {base::Errc::Stopped, Unavailable, "server stopped"}};
   for (const auto& [why, code, text] : cases) {

@@ -53,11 +53,9 @@ struct Job {
   std::size_t size() const { return call->request().message.size() + 1; }
 };
 
-/// Returns whether the client of a write has left. After a change of leader, every
-/// hang-up counts, because the write could otherwise replace a newer one.
+/// Returns whether the client of a write has left: see server::Server::hasLeft.
 inline bool hasLeft(const grpc::Call& call, const server::Server& server) {
-  return server.hasLackedLeaderSince(call.request().came) ? call.hasHungUp()
-                                                          : call.isOver();
+  return server.hasLeft(call, call.request().came);
 }
 
 /// A context that ends when the server's timeout for the call expires.

@@ -77,7 +77,8 @@ auth::Hooks passwordHooks(unsigned cost) {
 // The logins that are already in the log are skipped. Applying them again after a restart
 // would revive tokens that expired long ago. A later leader may overwrite the end of the
 // log with new logins, which have a higher term.
-AuthService::AuthService(const Service& service) : service_(service) {
+AuthService::AuthService(const Service& service)
+    : service_(service), sweep_(server::kMaxOfferTime, [this] { freeDepartedCalls(); }) {
   const raft::Storage& log = service.server.log();
   const raft::Index last = log.lastIndex();
   const Result<raft::Term> lastTerm = log.term(last);
@@ -101,6 +102,16 @@ AuthService::Queue::Queue(AuthService& owner, const raftnet::BatchOptions& optio
         const auto& [call, answer] = batch.front();
         if (!call->isOver()) (owner.*answer)(*call);
       }) {}
+
+void AuthService::freeDepartedCalls() {
+  const auto isDeparted = [this](const Waiting& each) {
+    return hasLeft(*each.call, service_.server);
+  };
+  for (Queue* queue : {&entries_, &statuses_, &logins_, &newPasswords_}) {
+    const std::vector<Waiting> departed = queue->calls.extract(isDeparted);
+    queue->length -= departed.size();
+  }
+}
 
 grpc::Handle AuthService::handlerFor(Queue& queue, Answer answer) {
   return [&queue, answer](grpc::CallPtr call) {
@@ -284,8 +295,8 @@ Result<apply::Outcome> AuthService::propose(grpc::Call& call, pb::RequestHeader 
 #endif
   const auto isWanted = [&] { return !hasLeft(call, service_.server); };
   Result<apply::Outcome> outcome = server::offerAndWait(
-      deadline.ctx, service_.server, service_.backend.applied, header.id, isWanted,
-      [&] { return isWanted() ? std::optional(pb::marshal(entry)) : std::nullopt; });
+      deadline.ctx, service_.server, service_.backend.applied, header.id,
+      [&] { return pb::marshal(entry); }, isWanted, isWanted);
   if (outcome && outcome->refusal) return outcome->refusal;
   return outcome;
 }

@@ -17,6 +17,7 @@
 #include <string>
 
 #include "auth/hooks.hpp"
+#include "csp/repeating_timer.hpp"
 #include "etcdserver/rpc/service.hpp"
 #include "etcdserverpb/raft_internal.hpp"
 #include "server/driver/request_ids.hpp"
@@ -54,6 +55,7 @@ class AuthService {
   };
 
   static grpc::Handle handlerFor(Queue& queue, Answer answer);
+  void freeDepartedCalls();
   void status(grpc::Call& call);
   void authenticate(grpc::Call& call);
   void addUser(grpc::Call& call);
@@ -75,6 +77,7 @@ class AuthService {
   Queue statuses_{*this, {raftnet::WorkClass::Consensus, 1}};
   Queue logins_{*this, {raftnet::WorkClass::Slow, 4}};
   Queue newPasswords_{*this, {raftnet::WorkClass::Slow, 2}};
+  csp::RepeatingTimer sweep_;
 };
 
 }  // namespace etcdserver

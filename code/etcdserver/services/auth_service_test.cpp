@@ -400,7 +400,7 @@ TEST_F(AuthCalls, InvalidRequestsAreRejectedBeforeTheyAreProposed) {
   EXPECT_EQ(run(kRoleAdd, role), "ok");
 }
 
-TEST_F(AuthCalls, AFullQueueRejectsCallsUntilItDrains) {
+TEST_F(AuthCalls, AFullQueueRejectsCallsUntilItsClientsLeave) {
   const grpc::Handle& status = methods.at(kAuthStatus);  // it has one worker
   for (int round = 0; round < 2; ++round) {
     const auto gate = csp::Channel<csp::Unit>::make(0, "gate");
@@ -412,12 +412,15 @@ TEST_F(AuthCalls, AFullQueueRejectsCallsUntilItDrains) {
     std::vector<RecordingPtr> calls;
     for (std::size_t i = 0; i <= kMaxWaitingAuthCalls; ++i) {
       calls.push_back(recordingOf());
-      calls.back()->hasLeft = true;
       status(recordedCall(calls.back(), {}));
     }
+    EXPECT_EQ(calls.back()->result(), "etcdserver: too many requests");
+    for (const RecordingPtr& each : calls) each->hasLeft = true;
+    for (std::size_t i = 1; i < kMaxWaitingAuthCalls && !HasFailure(); ++i) {
+      EXPECT_EQ(calls[i]->result(), "dropped") << "while the worker is still busy";
+    }
     gate.close();
-    EXPECT_EQ(calls[kMaxWaitingAuthCalls - 1]->result(), "dropped");
-    EXPECT_EQ(calls[kMaxWaitingAuthCalls]->result(), "etcdserver: too many requests");
+    EXPECT_EQ(calls.front()->result(), "dropped");
   }
 }
 

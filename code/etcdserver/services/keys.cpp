@@ -98,11 +98,16 @@ Keys::Keys(Service service)
                  }),
       reads_(service, std::bind_front(&Keys::requestOf, this),
              std::bind_front(&Keys::respond, this)),
-      writers_(
-          service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes}, [this](auto jobs) {
-            serveByDeadline(std::move(jobs),
-                            std::bind_front(&Keys::writeAll, this, AtQuota::LeaveBatch));
-          }) {}
+      writers_(service.workers, {WorkClass::Consensus, 4, kMaxBatchBytes},
+               [this](auto jobs) {
+                 serveByDeadline(std::move(jobs), std::bind_front(&Keys::writeAll, this,
+                                                                  AtQuota::LeaveBatch));
+               }),
+      sweep_(server::kMaxOfferTime, [this] {
+        const server::Server& server = service_.server;
+        writers_.extract([&](const Job& job) { return hasLeft(*job.call, server); });
+        reads_.linearizable().extract([](const Job& job) { return job.call->isOver(); });
+      }) {}
 
 void Keys::ask(Job job) {
   const Result<pb::Request> request = job.decode(job.call->request().message);
@@ -264,25 +269,25 @@ void Keys::dropDeparted(std::vector<Proposed>& all, raftpb::Entries& entries) {
   finishAll(departed, base::Errc::Canceled);
 }
 
-// Offers the batch until the event loop takes it, and returns the outcome of its last
-// entry. Between the offers, the writes whose clients have left leave the batch.
-Result<apply::Outcome> Keys::offerAndWait(AtQuota atQuota, const csp::Context& ctx,
-                                          std::vector<Proposed>& all,
-                                          raftpb::Entries entries) {
+// Offers the batch until the event loop takes it, and waits for the last entry, which
+// changes if its client leaves.
+Error Keys::offerAndWait(const csp::Context& ctx, std::vector<Proposed>& all,
+                         raftpb::Entries entries) {
   server::Server& server = service_.server;
   const auto submit = [&] {
     return server::offerBriefly(ctx, server, entries, [&] { return isWanted(all); });
   };
-  while (!all.empty()) {
+  const auto offer = [&] {
     Result<apply::Outcome> last = server::submitAndWait(
         ctx, server, service_.backend.applied, all.back().id, submit);
-    if (last.error() != base::Errc::ProposalWithdrawn) return last;
+    if (!last) return last.error();
+    all.back().applied.send(*std::move(last));  // for finishAll
+    return Error();
+  };
+  return server::offerUntilTaken(offer, [&] {
     dropDeparted(all, entries);
-    if (atQuota == AtQuota::LeaveBatch) {  // this thread serves writers_
-      writers_.extract([&](const Job& job) { return hasLeft(*job.call, server); });
-    }
-  }
-  return Error(base::Errc::Canceled);
+    return !all.empty();
+  });
 }
 
 // The last entry is applied last, so one wait serves the batch. A call that has no
@@ -301,10 +306,8 @@ void Keys::writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> j
 #endif
   if (all.empty()) return;
   server.metrics().proposalsPending += all.size();
-  Result<apply::Outcome> last = offerAndWait(atQuota, ctx, all, std::move(entries));
-  const Error error = last ? Error(base::Errc::ProposalDropped) : last.error();
-  if (last) all.back().applied.send(*std::move(last));  // for finishAll
-  finishAll(all, error);
+  const Error error = offerAndWait(ctx, all, std::move(entries));
+  finishAll(all, error ? error : base::Errc::TimeoutDueToLeaderFail);
 }
 
 void Keys::finishAll(std::vector<Proposed>& all, Error error) {

@@ -18,6 +18,7 @@
 #include <memory>
 #include <vector>
 
+#include "csp/repeating_timer.hpp"
 #include "etcdserver/rpc/service.hpp"
 #include "etcdserver/services/compactor.hpp"
 #include "etcdserver/services/key_reads.hpp"
@@ -67,9 +68,8 @@ class Keys {
   void finishAll(std::vector<Proposed>& all, Error error);
   bool isWanted(const std::vector<Proposed>& all) const;
   void dropDeparted(std::vector<Proposed>& all, raftpb::Entries& entries);
-  Result<apply::Outcome> offerAndWait(AtQuota atQuota, const csp::Context& ctx,
-                                      std::vector<Proposed>& all,
-                                      raftpb::Entries entries);
+  Error offerAndWait(const csp::Context& ctx, std::vector<Proposed>& all,
+                     raftpb::Entries entries);
   void writeAll(AtQuota atQuota, const csp::Context& ctx, std::vector<Job> jobs);
 #if STAGE >= PERFORMANCE
   bool admissionMayWait() const;
@@ -83,6 +83,7 @@ class Keys {
   raftnet::Batcher<Job> overQuota_;  // writers_ adds to it
   KeyReads reads_;
   raftnet::Batcher<Job> writers_;
+  csp::RepeatingTimer sweep_;  // frees the queued calls whose clients have left
 #if STAGE >= PERFORMANCE
   WritePipeline pipeline_{service_.server, std::bind_front(&Keys::prepare, this)};
 #endif

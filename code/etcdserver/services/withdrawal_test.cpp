@@ -156,6 +156,17 @@ TEST(DepartedClient, IsFreedDuringTheOutageAlthoughOtherClientsKeepWaiting) {
   }
 }
 
+TEST(DepartedClient, ItsReadIsFreedDuringTheOutage) {
+  WritingMember member;
+  member.etcds.depose();
+  const pb::RangeRequest wholeBatch{std::string(raftnet::kMaxBatchBytes, 'k')};
+  for (int i = 0; i < 5; ++i) member.ask(kRange, wholeBatch);  // there are four workers
+  const RecordingPtr queued = member.ask(kRange, pb::RangeRequest{"a"});
+  queued->hasLeft = true;
+  EXPECT_EQ(queued->result(), "dropped");
+  member.server.stop();
+}
+
 TEST(DepartedClient, TheRestOfItsBatchIsAppliedOnce) {
   for (const std::size_t bytes : {std::size_t{1}, kForAWorker}) {
     WritingMember member;

@@ -92,19 +92,18 @@ std::vector<Job> WritePipeline::takeJobs(std::size_t minWrites) {
 // thread frees the calls whose clients have left, and looks after the batches in flight.
 void WritePipeline::propose(const csp::Context& ctx, std::vector<Job> jobs) {
   Batch batch = prepare_(ctx, std::move(jobs));
-  while (!batch.entries.empty()) {
-    const Error error = server::offerBriefly(ctx, server_, batch.entries, batch.isWanted);
-    if (!error) {
-      const std::size_t writes = std::exchange(batch.entries, {}).size();
-      inFlight_.push_back(
-          {std::move(batch), writes, *ctx.deadline(), server_.termIsOver()});
-      return;
-    }
-    if (error != base::Errc::ProposalWithdrawn) return batch.finish(error);
-    batch.dropDeparted(batch);
-    takeDepartedJobs();
-    finishBatches();
-  }
+  if (batch.entries.empty()) return;
+  const Error error = server::offerUntilTaken(
+      [&] { return server::offerBriefly(ctx, server_, batch.entries, batch.isWanted); },
+      [&] {
+        batch.dropDeparted(batch);
+        takeDepartedJobs();
+        finishBatches();
+        return !batch.entries.empty();
+      });
+  if (error) return batch.finish(error);
+  const std::size_t writes = std::exchange(batch.entries, {}).size();
+  inFlight_.push_back({std::move(batch), writes, *ctx.deadline(), server_.termIsOver()});
 }
 
 std::vector<Job> WritePipeline::takeDepartedJobs() {
@@ -119,7 +118,7 @@ Error WritePipeline::failureOf(const InFlight& proposal) const {
   if (csp::Clock::now() >= proposal.deadline) return base::Errc::DeadlineExceeded;
   const bool isLost = hasBeenClosed(proposal.termIsOver) &&
                       server_.transferTimeLeft() == csp::Duration::zero();
-  return isLost ? base::Errc::ProposalDropped : Error();
+  return isLost ? base::Errc::TimeoutDueToLeaderFail : Error();
 }
 
 // The newest applied batch is found first, so that a batch that is being applied right
@@ -131,7 +130,8 @@ void WritePipeline::finishBatches() {
   const auto newest = std::find_if(inFlight_.rbegin(), inFlight_.rend(), isApplied);
   for (auto each = newest; each != inFlight_.rend(); ++each) each->isOvertaken = true;
   for (auto each = inFlight_.begin(); each != inFlight_.end();) {
-    const Error error = isApplied(*each) ? base::Errc::ProposalDropped : failureOf(*each);
+    const Error error =
+        isApplied(*each) ? base::Errc::TimeoutDueToLeaderFail : failureOf(*each);
     if (error) each->batch.finish(error);
     each = error ? inFlight_.erase(each) : each + 1;
   }

@@ -189,7 +189,7 @@ TEST_F(Pipeline, ABatchFailsWhenAnEntryOfALaterTermIsApplied) {
                .index = 2,
                .entries = {{.term = 100, .index = 3}},
                .commit = 3});
-  EXPECT_EQ(lost->result(), messageOf(base::Errc::ProposalDropped));
+  EXPECT_EQ(lost->result(), messageOf(base::Errc::TimeoutDueToLeaderFail));
 }
 
 TEST_F(Pipeline, AllWritesFailWhenTheMemberStops) {

@@ -17,7 +17,7 @@ int main() {
   print("no key", etcdserverpb::Errc::EmptyKey);
   print("no room", etcdserverpb::Errc::NoSpace);
   print("too slow", base::Errc::DeadlineExceeded);
-  print("a new leader", base::Errc::ProposalDropped);
+  print("a new leader", base::Errc::TimeoutDueToLeaderFail);
   print("no such lease", etcdserverpb::Errc::LeaseNotFound);
   print("shut down", base::Errc::Stopped);
 }

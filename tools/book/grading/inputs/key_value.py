@@ -12,7 +12,7 @@ ERRORS = {
     "the transaction writes a key twice": "etcdserverpb::Errc::DuplicateKey",
     "the request is too large": "etcdserverpb::Errc::RequestTooLarge",
     "the request times out": "base::Errc::DeadlineExceeded",
-    "the leader changes during the wait": "base::Errc::ProposalDropped",
+    "the leader changes during the wait": "base::Errc::TimeoutDueToLeaderFail",
     "the member shuts down": "base::Errc::Stopped",
 }
 
