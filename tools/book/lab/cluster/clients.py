@@ -11,6 +11,8 @@ from urllib.parse import urlsplit
 
 from book.cluster.members import Member
 
+DROPPED = "raft proposal dropped"
+
 
 @dataclass(frozen=True)
 class Reply:
@@ -22,15 +24,18 @@ class Reply:
 class KvConnection:
     """An HTTP connection to one raftkv member."""
 
+    was_dropped = False  # whether the last response said that the write is in no log
+
     def __init__(self, client: str, timeout: float = 3) -> None:
         self.link = http.client.HTTPConnection(urlsplit(client).netloc, timeout=timeout)
 
     def send_request(self, key: str, value: str | None) -> Reply | None:
         """Writes `value`, or reads the key if `value` is None. Returns None after an error, in
-        which case a write may still have been applied."""
+        which case a write may still have been applied, unless `was_dropped` is set."""
         self.link.request("GET" if value is None else "PUT", f"/kv/{key}", body=value)
         response = self.link.getresponse()
         body = response.read().decode()
+        self.was_dropped = body.strip() == DROPPED
         if response.status in (200, 204, 404):
             return Reply(value or (body if response.status == 200 else None))
         return None
@@ -51,6 +56,7 @@ class Client(threading.Thread):
         self.urls, self.opener = [member.client for member in cluster], opener
         self.history: list[str] = []
         self.acknowledged = 0
+        self.dropped = 0  # the writes that are not in the history, so that no read may return them
         self.over = threading.Event()
 
     def run(self) -> None:
@@ -58,7 +64,8 @@ class Client(threading.Thread):
             connection = self.opener(self.rng.choice(self.urls), 1)
             succeeded = True
             while succeeded and not self.over.is_set():
-                value = f"{self.label}-{len(self.history)}" if self.rng.random() < 0.6 else None
+                number = len(self.history) + self.dropped
+                value = f"{self.label}-{number}" if self.rng.random() < 0.6 else None
                 succeeded = self.request(connection, self.rng.choice(self.keys), value)
             connection.link.close()
 
@@ -74,6 +81,9 @@ class Client(threading.Thread):
         # ValueError means a malformed response.
         with suppress(OSError, http.client.HTTPException, ValueError):
             response = connection.send_request(key, value)
+            if connection.was_dropped:
+                self.dropped += 1
+                return False
         end = str(time.monotonic_ns()) if response else "-"
         seen = response.value if response else value
         self.acknowledged += bool(response and value)

@@ -9,7 +9,7 @@ from typing import Any
 from book.cluster import stock_etcd
 from book.common import process, terminal
 from book.common.refusal import Refusal
-from book.lab.cluster.clients import KvConnection, Reply
+from book.lab.cluster.clients import DROPPED, KvConnection, Reply
 from book.lab.conformance import peers
 
 CLIENTS = peers.GO / "clients"
@@ -99,6 +99,7 @@ class EtcdConnection(KvConnection):
             response = self.call("range", key=key)
         else:
             response = self.call("put", key=key, value=value)
+        self.was_dropped = response.get("message") == DROPPED
         if "header" not in response:
             return None
         found = [b64decode(pair["value"]).decode() for pair in response.get("kvs", [])]

@@ -33,6 +33,24 @@ def recorded(connection: KvConnection, value: str | None) -> str:
     return " ".join(["answered" if end != "-" else "unknown", *rest])
 
 
+@pytest.mark.parametrize(
+    "text, lines",
+    [
+        (b"raft proposal dropped\n", 0),
+        (b"request timed out, possibly due to previous leader failure\n", 1),
+    ],
+)
+def test_only_a_dropped_write_is_left_out_of_the_history(text, lines):
+    connection = KvConnection("http://127.0.0.1:1")
+    response = SimpleNamespace(status=503, read=lambda: text)
+    connection.link = SimpleNamespace(
+        sock=1, request=lambda *_, **__: None, getresponse=lambda: response
+    )
+    client = Client("c", [], lambda *_: connection, [], 0)
+    assert not client.request(connection, "colour", "blue")
+    assert len(client.history) == lines
+
+
 def test_faults_are_chosen_by_name():
     assert endurance.parse_faults("kill, power") == ["kill", "power"]
 
