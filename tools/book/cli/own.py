@@ -48,12 +48,20 @@ def own_start(
         help="Leave you only the functions that the chapters teach, and supply the routine code, "
         "such as formatting, validation and accessors. Recommended.",
     ),
+    release: str | None = typer.Option(
+        None,
+        "--release",
+        metavar="RELEASE",
+        show_default=False,
+        help="Keep the tree at this release of the book, such as the one that your course uses. "
+        "Default: the current release, and `update` and `next` follow newer ones.",
+    ),
 ) -> None:
     """Create a source tree with function stubs for you to implement."""
     from book.own import commands, folder
 
     _install_dependencies()
-    commands.start(directory or folder.DEFAULT, stage, essentials)
+    commands.start(directory or folder.DEFAULT, stage, essentials, release)
 
 
 @own.command("next")
@@ -160,6 +168,14 @@ def own_mark(
         metavar="STAGE",
         help="Also count the tests of earlier stages, starting at this stage.",
     ),
+    release: str | None = typer.Option(
+        None,
+        "--release",
+        metavar="RELEASE",
+        show_default=False,
+        help="Grade with the tests of this release, and give no mark to a tree of another release. "
+        "Default: the tree's release, or 1.8.0 with --submissions.",
+    ),
     baseline: str | None = typer.Option(
         None,
         "--baseline",
@@ -196,6 +212,7 @@ def own_mark(
     ),
 ) -> None:
     """Grade a tree with the book's tests and randomized fault injection."""
+    from book.own import checkouts
     from book.project import commands, milestone
     from book.project.baseline import Start
     from book.setup import install
@@ -217,17 +234,17 @@ def own_mark(
     if seed and baseline is not None:
         raise Refusal("--seed and --baseline cannot be combined", "omit one of them")
     start = None if baseline is None else Start(milestone.named(baseline), essentials)
+    chosen = None if release is None else checkouts.named(release)
+    seeds = seeds or milestone.SEEDS
     install.ensure("grade")
     if submissions:
         from book.project import batch
 
-        batch.mark(submissions, stage, first, seeds or milestone.SEEDS, out, start)
+        batch.mark(submissions, stage, first, seeds, out, start, chosen or checkouts.UNRECORDED)
     elif seed:
-        raise typer.Exit(not commands.replay(directory, stage, first, seed))
+        raise typer.Exit(not commands.replay(directory, stage, first, seed, chosen))
     else:
-        raise typer.Exit(
-            not commands.mark(directory, stage, first, seeds or milestone.SEEDS, start)
-        )
+        raise typer.Exit(not commands.mark(directory, stage, first, seeds, start, chosen))
 
 
 def _install_dependencies() -> None:

@@ -11,6 +11,7 @@ from functools import cache
 from pathlib import Path
 
 from book.common import saved
+from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from weave import moved, story
 from weave.cpp import lexer
@@ -19,15 +20,17 @@ INCLUDE = re.compile(r'(#[ \t]*include[ \t]*["<])([^">\n]+)')
 
 
 @cache
-def moves(stage: str) -> dict[str, str]:
-    """Returns the new path of each file that has left its old path, for the files of `stage`."""
-    files = set(story.load().files_alive(stage)) if stage else set()
-    return {a: b for a, b in moved.load().paths.items() if a not in files and b in files}
+def moves(stage: str, root: Path = ROOT) -> dict[str, str]:
+    """Returns the new path of each file that has left its old path, for the files of `stage` in the
+    book at `root`."""
+    files = set(story.load(root).files_alive(stage)) if stage else set()
+    paths = moved.load(root / moved.TABLE.relative_to(ROOT)).paths
+    return {a: b for a, b in paths.items() if a not in files and b in files}
 
 
-def with_new_includes(stage: str, text: str) -> str:
+def with_new_includes(stage: str, text: str, root: Path = ROOT) -> str:
     def replace(found: re.Match[str]) -> str:
-        new = moves(stage).get(f"code/{found[2]}")
+        new = moves(stage, root).get(f"code/{found[2]}")
         return found[1] + new.removeprefix("code/") if new else found[0]
 
     return INCLUDE.sub(replace, text)

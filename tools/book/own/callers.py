@@ -3,7 +3,6 @@
 import re
 from collections.abc import Iterator
 
-from book.exercises import workspace
 from book.own import bodies, stubbing
 from book.own.folder import Folder
 from weave import story
@@ -12,15 +11,16 @@ from weave import story
 def describe(own: Folder, name: str) -> str:
     """Returns a sentence that names a caller: a function of this stage, a test of an earlier stage,
     or a function of a later stage. Returns an empty string if there is none."""
-    current = workspace.tree(own.stage.name)
+    checkout = own.checkout
+    current = checkout.tree(own.stage)
     for caller in _callers(current, name):
         return f"{caller} calls it"
     for path, text in current.items():
         if path.endswith("_test.cpp") and _call(name).search(text) and _mentions_class(text, name):
             return f"{path} calls it: ./book own check --all"
     before = current
-    for stage in story.load().stages[own.stage.number :]:
-        tree = workspace.tree(stage.name)
+    for stage in checkout.stages_after(own.stage):
+        tree = checkout.tree(stage)
         new = {path: text for path, text in tree.items() if text != before.get(path)}
         for caller in _callers(new, name):
             return f'{caller} will call it, in "{story.load().chapter(stage.chapter).title}"'

@@ -12,7 +12,7 @@ from book.common.tables import aligned
 from book.cpp.stage_trees import require_empty
 from book.exercises import workspace
 from book.exercises.judge import Verdict
-from book.own import cluster, folder, layout, report, run_tests, steps, stubbing, symbols
+from book.own import checkouts, cluster, folder, layout, report, run_tests, steps, stubbing, symbols
 from book.own.folder import Folder
 from book.own.merge import is_written
 from book.own.suspects import Search
@@ -21,7 +21,8 @@ from weave.errors import did_you_mean
 from weave.trees.emit import SOURCES
 
 
-def start(path: Path, name: str, essentials: bool = False) -> None:
+def start(path: Path, name: str, essentials: bool = False, release: str | None = None) -> None:
+    fixed = None if release is None else checkouts.named(release)
     stages = story.load().stages[1:]  # the first stage has no functions to write
     wanted = name.strip().upper().replace("-", "_") or stages[0].name
     chosen = next((stage for stage in stages if stage.name == wanted), None)
@@ -30,7 +31,7 @@ def start(path: Path, name: str, essentials: bool = False) -> None:
         raise Refusal(f"cannot start a tree at stage {name}", did_you_mean(wanted, known))
     require_empty(path)
     with terminal.Step(f"Writing stage {chosen} with function stubs"):
-        own, changes = steps.begin(path, chosen, essentials)
+        own, changes = steps.begin(path, chosen, essentials, fixed)
         folder.remember(path)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} functions are yours to write.", "bold")
@@ -39,8 +40,8 @@ def start(path: Path, name: str, essentials: bool = False) -> None:
 
 
 def advance(own: Folder, force: bool) -> None:
-    stages = story.load().stages
-    if own.stage is stages[-1]:
+    later = own.target.stages_after(own.stage)
+    if not later:
         raise Refusal(
             f"{own.stage} is the last stage that is written",
             "there is no further stage to advance to",
@@ -48,7 +49,7 @@ def advance(own: Folder, force: bool) -> None:
     _require_no_conflicts(own)
     if not force:
         _require_passing_tests(own, _run_stage_tests(run_tests.Mirror(own)))
-    with terminal.Step(f"Advancing {shown(own.path)} to {stages[own.stage.number]}"):
+    with terminal.Step(f"Advancing {shown(own.path)} to {later[0]}"):
         changes = steps.advance(own)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} more functions are yours to write.", "bold")
@@ -58,7 +59,9 @@ def advance(own: Folder, force: bool) -> None:
 def update(own: Folder) -> None:
     """Merges the book's changes into the tree, which stays at its stage."""
     _require_no_conflicts(own)
-    with terminal.Step(f"Updating {shown(own.path)} to the book's current {own.stage}"):
+    with terminal.Step(
+        f"Updating {shown(own.path)} to {own.stage} of release {own.target.release}"
+    ):
         changes = steps.update_to(own, own.stage)
     terminal.line()
     _report(own, changes)
@@ -66,6 +69,13 @@ def update(own: Folder) -> None:
 
 def _report(own: Folder, changes: steps.Changes) -> None:
     terminal.line(f"{changes.files} files were added or changed; your code was preserved.")
+    if own.release != changes.release:
+        terminal.line(
+            f"The tree has moved from release {changes.release} to {own.release}, "
+            "whose tests now check and grade it.",
+            "yellow",
+        )
+    report.print_contracts(own, changes.base)
     if changes.edited:
         terminal.line("The book's changes were merged into these functions. Check that they fit:")
     for path, name in changes.edited:
@@ -73,7 +83,7 @@ def _report(own: Folder, changes: steps.Changes) -> None:
         report.print_change(own, changes.base, path, name)
     for path in changes.retired:
         terminal.line(
-            f"The book has removed or moved code that you changed; your version is saved in {path}."
+            f"The book has removed or replaced code that you wrote; your version is in {path}."
         )
     for path in changes.restored:
         terminal.line(f"{path} was missing and has been restored, because this stage changes it.")
@@ -99,6 +109,8 @@ def run(own: Folder, port: int | None, first_client_port: int) -> None:
 
 def status(own: Folder) -> None:
     terminal.line(f"{own.stage} in {shown(own.path)}: {own.chapter}", "bold")
+    kind = " (fixed with --release)" if own.is_fixed else ""
+    terminal.line(f"The tree has the tests of release {own.release}{kind}.")
     if own.essentials:
         terminal.line("The book supplies the routine functions of this tree (--essentials).")
     report.print_conflicts(own)
@@ -111,8 +123,14 @@ def status(own: Folder) -> None:
 
 
 def _mention_update(own: Folder) -> None:
-    if own.is_outdated():
+    if not own.is_outdated():
+        return
+    if own.release == own.target.release:
         terminal.line("The book has changed this stage's code; run ./book own update.", "yellow")
+    else:
+        terminal.line(
+            f"./book own update moves this tree to release {own.target.release}.", "yellow"
+        )
 
 
 def diff(own: Folder, name: str) -> None:
@@ -131,12 +149,11 @@ def diff(own: Folder, name: str) -> None:
             for text in rows or [f"{pair.name} is identical to the book's version."]:
                 terminal.line(text, {"-": "red", "+": "green"}.get(text[:1]))
         return
-    recorded = own.book()  # so that the changes of a newer book are not listed as the reader's
     found = [
         row
-        for path, book in own.reference().items()
+        for path, book in own.book().items()
         if own.text(path) != book
-        for row in _difference_rows(own, path, recorded.get(path, book))
+        for row in _difference_rows(own, path, book)
     ]
     for text in aligned(found, left=(0, 1)) if found else []:
         terminal.line(text)
@@ -148,7 +165,7 @@ def give(own: Folder, name: str) -> None:
     """Copies the book's version of a function, a class or a file, and records that it was
     copied."""
     _mention_update(own)
-    tree = own.reference() | steps.EXTRA_FILES
+    tree = own.book() | steps.extra_files(own.checkout)
     if path := symbols.file(own, name, tree):
         _write_given(own, path, tree[path], [path], own.text(path) not in (None, tree[path]))
         return

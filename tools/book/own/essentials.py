@@ -5,15 +5,20 @@ A name stands for all overloads, unless it is followed by the parameters, withou
 Teachers grade these functions, so the list must not follow the edits of a chapter.
 """
 
-from pathlib import Path
+from functools import cache
 
 from book.own.bodies import Function
+from book.own.checkouts import CURRENT, Checkout
 from weave.story import Stage
 
-LINES = Path(__file__).with_name("essentials.txt").read_text(encoding="utf-8").splitlines()
-ASSIGNED = {(stage, name) for stage, *names in map(str.split, LINES) for name in names}
+
+@cache
+def assigned(checkout: Checkout = CURRENT) -> set[tuple[str, str]]:
+    """Returns pairs of a stage and a function."""
+    lines = checkout.text("tools/book/own/essentials.txt").splitlines()
+    return {(stage, name) for stage, *names in map(str.split, lines) for name in names}
 
 
-def includes(stage: Stage, function: Function) -> bool:
+def includes(stage: Stage, function: Function, checkout: Checkout = CURRENT) -> bool:
     overload = function.name + "".join(function.arguments.split())
-    return not ASSIGNED.isdisjoint({(stage.name, function.name), (stage.name, overload)})
+    return not assigned(checkout).isdisjoint({(stage.name, function.name), (stage.name, overload)})

@@ -8,7 +8,7 @@ from collections.abc import Callable, Iterator
 from functools import cache
 
 from book.own import messages
-from weave import story
+from book.own.checkouts import Checkout
 from weave.lint.rooms import ROOMS, room_of
 from weave.story import Stage
 from weave.trees import emit
@@ -25,15 +25,15 @@ MIN_EXCERPT = 12  # characters; a shorter string of a test may be part of a log 
 MIN_DISTINCTIVE = 24  # characters; a literal of this length identifies its log line
 
 
-def abort_patterns(stage: Stage, path: str, body: str) -> dict[str, Stage]:
+def abort_patterns(checkout: Checkout, stage: Stage, path: str, body: str) -> dict[str, Stage]:
     """Returns the patterns that death tests look for in the messages of `body`, each with the first
     stage, from `stage` on, that has such a test."""
     found: dict[str, Stage] = {}
     texts = messages.abort_messages(body)
-    for test in _tests(room_of(path)) if texts else ():
-        for pattern in messages.death_test_patterns(_source(test)):
+    for test in _tests(checkout, room_of(path)) if texts else ():
+        for pattern in messages.death_test_patterns(_source(checkout, test)):
             if any(re.search(AMBIGUOUS.get(pattern, pattern), text) for text in texts):
-                for at, source in _versions(stage, path, test):
+                for at, source in _versions(checkout, stage, path, test):
                     if pattern in messages.death_test_patterns(source):
                         found[pattern] = min(at, found.get(pattern, at), key=_number)
                         break
@@ -47,7 +47,7 @@ def abort_patterns(stage: Stage, path: str, body: str) -> dict[str, Stage]:
     }
 
 
-def first_comparison(stage: Stage, path: str, statement: str) -> Stage | None:
+def first_comparison(checkout: Checkout, stage: Stage, path: str, statement: str) -> Stage | None:
     """Returns the first stage, from `stage` on, with a test that expects the line that a log
     statement writes."""
     matches = _matcher(statement)
@@ -56,10 +56,13 @@ def first_comparison(stage: Stage, path: str, statement: str) -> Stage | None:
         return any(map(matches, _expected_lines(test, source)))
 
     firsts = (
-        next((at for at, source in _versions(stage, path, test) if compares(test, source)), None)
+        next(
+            (at for at, source in _versions(checkout, stage, path, test) if compares(test, source)),
+            None,
+        )
         for module in ROOMS[ROOMS.index(room_of(path)) :]
-        for test in _tests(module)
-        if compares(test, _source(test))
+        for test in _tests(checkout, module)
+        if compares(test, _source(checkout, test))
     )
     stages = [at for at in firsts if at]
     return min(stages, key=_number) if stages else None
@@ -101,15 +104,17 @@ def _expected_lines(test: str, source: str) -> frozenset[str]:
     return frozenset(line for text in messages.literals(code) for line in text.split(r"\n"))
 
 
-def _versions(stage: Stage, path: str, test: str) -> Iterator[tuple[Stage, str]]:
+def _versions(
+    checkout: Checkout, stage: Stage, path: str, test: str
+) -> Iterator[tuple[Stage, str]]:
     """Yields the test's text at each stage, from `stage` on, at which it can run code of `path`."""
-    for at in story.load().stages[stage.number - 1 :]:
-        alive = _files(at.name)
+    for at in (stage, *checkout.stages_after(stage)):
+        alive = _files(checkout, at.name)
         if not {path, test} <= alive:
             continue
         has_two_rafts = RAFT_OF_ONE in alive and room_of(path) == "raft"
         if not has_two_rafts or (path == RAFT_OF_ONE) == test.startswith(RAFT_OF_ONE_TESTS):
-            yield at, emit.clean(_source(test), at, story.load(), test)
+            yield at, emit.clean(_source(checkout, test), at.name, checkout.story, test)
 
 
 def _number(stage: Stage) -> int:
@@ -117,16 +122,16 @@ def _number(stage: Stage) -> int:
 
 
 @cache
-def _files(stage: str) -> frozenset[str]:
-    return frozenset(story.load().files_alive(story.load().stage(stage)))
+def _files(checkout: Checkout, stage: str) -> frozenset[str]:
+    return frozenset(checkout.story.files_alive(stage))
 
 
 @cache
-def _tests(module: str) -> list[str]:
-    paths = (path for path in story.load().births if room_of(path) == module)
+def _tests(checkout: Checkout, module: str) -> list[str]:
+    paths = (path for path in checkout.story.births if room_of(path) == module)
     return [path for path in paths if path.endswith("_test.cpp") or "/testdata/" in path]
 
 
 @cache
-def _source(path: str) -> str:
-    return emit.source(path, story.load())
+def _source(checkout: Checkout, path: str) -> str:
+    return emit.source(path, checkout.story)

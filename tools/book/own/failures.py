@@ -8,17 +8,15 @@ import operator
 import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
-from functools import cache
 from itertools import groupby, takewhile
 
-from book.common.paths import ROOT
 from book.own import goals
 from weave.story import Stage
 
 STUB = re.compile(r"yours to write: .*, ((?:\w+::)*[^,\s]+(?: [^,\s]+)*)$", re.MULTILINE)
 LOCATION = re.compile(r".+\.[ch]pp:\d+")  # the first line of a failed expectation
 UNEQUAL = re.compile(r"(.*?` is )(.*)(, but should equal (?:`.*?`, which is )?)(.*)")
-ERRORS = ROOT / "code" / "base" / "error.hpp"
+ERRORS = "code/base/error.hpp"
 MAX_LOCATIONS = 2  # failed expectations that are shown for one test
 MAX_LINES = 40  # lines that are shown of one failure
 MAX_WIDTH = 400  # characters that are shown of one line
@@ -58,19 +56,20 @@ def _once_per_location(lines: list[str]) -> tuple[str, ...]:
         if number == 0 or LOCATION.fullmatch(text):
             block = []
             blocks.setdefault(text, block)
-        block.append(with_error_names(text))
+        block.append(text)
     return tuple(text for block in list(blocks.values())[:MAX_LOCATIONS] for text in block)
 
 
-def with_error_names(text: str) -> str:
-    """GoogleTest prints a base::Error as "raft:3". Shows the name of the error instead."""
-    return re.sub(r"\braft:(\d+)\b", lambda found: _errors().get(int(found[1]), found[0]), text)
-
-
-@cache
-def _errors() -> dict[int, str]:
-    names = re.findall(r"^  ([A-Z]\w+)(?: = 1)?,", ERRORS.read_text("utf-8"), re.MULTILINE)
-    return {number: f"Errc::{name}" for number, name in enumerate(names, 1)}
+def with_error_names(text: str, header: str) -> str:
+    """GoogleTest prints a base::Error as "raft:3". Shows the name of the error instead. The numbers
+    differ between releases, so `header` is the text of ERRORS in the tree that ran."""
+    if "raft:" not in text:
+        return text
+    errors, number = {}, 0
+    for name, value in re.findall(r"^\s+([A-Z]\w+)(?: = (\d+))?,", header, re.MULTILINE):
+        number = int(value or number + 1)
+        errors[number] = f"Errc::{name}"
+    return re.sub(r"\braft:(\d+)\b", lambda found: errors.get(int(found[1]), found[0]), text)
 
 
 def in_order(stage: Stage, failures: list[Failure]) -> list[Failure]:

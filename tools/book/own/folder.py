@@ -1,5 +1,5 @@
-"""The reader's tree on disk, and its state: the stage, the book's files at that stage, and what the
-reader has copied from the book."""
+"""The reader's tree on disk, and its state: the stage, the release, the book's files at that stage,
+and what the reader has copied from the book."""
 
 import gzip
 import json
@@ -8,12 +8,15 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from functools import cached_property
 from pathlib import Path
+from typing import Any
 
 from book.common.paths import PRACTICE, shown
 from book.common.refusal import Refusal
 from book.cpp import compile_commands
 from book.exercises import workspace
-from book.own import layout, passages, relocation, stubbing
+from book.exercises.releases import Release
+from book.own import checkouts, layout, passages, relocation, stubbing
+from book.own.checkouts import CURRENT, UNRECORDED, Checkout, MissingHistory
 from weave import story
 from weave.files import write_if_changed
 from weave.story import Stage
@@ -22,10 +25,9 @@ from weave.trees.emit import SOURCES
 STATE = ".own/state.json"
 BOOK = ".own/book.json.gz"  # the book's files at this stage, which are the base of the next merge
 LAST = "own.txt"  # in practice/: the path of the tree that was used last
-FORMAT = 1
-# Format 2 adds the key "essentials". Other trees keep format 1, so that earlier releases of the
-# book can read them.
-ESSENTIALS_FORMAT = 2
+# Format 2 adds the key "essentials", and format 3 adds "release" and "fixed". A tree keeps its
+# format until it moves to a newer release, so that the book that wrote the tree can still read it.
+FIRST_FORMAT, ESSENTIALS_FORMAT, FORMAT = 1, 2, 3
 CONFLICT = "<" * 7 + " "  # the first of git's conflict markers
 DEFAULT = PRACTICE / "own"
 
@@ -36,13 +38,30 @@ class Folder:
     stage: Stage
     given: list[str] = field(default_factory=list)  # what the reader has copied from the book
     essentials: bool = False  # whether the book supplies the routine functions
+    release: Release = CURRENT.release  # whose code and tests the tree has
+    is_fixed: bool = False  # whether `update` and `next` stay at that release
+
+    @property
+    def checkout(self) -> Checkout:
+        """The book at the tree's release. The tree has its own copy of that release's code and
+        tests, so without the history the current book can stand in for everything but a mark."""
+        try:
+            return checkouts.of(self.release)
+        except MissingHistory:
+            return CURRENT
+
+    @property
+    def target(self) -> Checkout:
+        """The book from which `update` and `next` take their files."""
+        return checkouts.of(self.release) if self.is_fixed else CURRENT
 
     @property
     def chapter(self) -> str:
         return story.load().chapter(self.stage.chapter).title
 
     def book(self) -> dict[str, str]:
-        """Returns the book's files as they were when the tree reached this stage."""
+        """Returns the book's files as they were at the tree's last update. A newer book's functions
+        might not fit into the tree, so these are the files to compare with and to copy from."""
         try:
             with gzip.open(self.path / BOOK, "rt", encoding="utf-8") as file:
                 texts = json.load(file)
@@ -50,34 +69,28 @@ class Folder:
                 return texts
         except OSError, ValueError, EOFError:
             pass
-        return workspace.tree(self.stage.name)
+        return self.checkout.tree(self.stage)
 
     @cached_property
     def moves(self) -> relocation.Relocation:
         """The files and names that the book has moved since this stage was handed out."""
-        return relocation.between(self.book(), workspace.tree(self.stage.name))
-
-    def reference(self) -> dict[str, str]:
-        """Returns the book's files to compare with and to copy from.
-
-        If the book has moved files or names since the tree's last update, its current files would
-        not fit into the tree, so the copy that the tree has recorded is returned.
-        """
-        return self.book() if self.moves else workspace.tree(self.stage.name)
+        return relocation.between(self.book(), self.target.tree(self.stage))
 
     def is_outdated(self) -> bool:
         """Whether the book's code for this stage has changed since the tree's last update."""
         recorded = {path: text for path, text in self.book().items() if path != "README.md"}
-        return recorded != workspace.tree(self.stage.name)
+        try:
+            return self.release != self.target.release or recorded != self.target.tree(self.stage)
+        except MissingHistory:
+            return False
 
     def missing(self) -> list[str]:
         """Returns the book's files that the reader has deleted."""
-        recorded = self.book()
-        return [path for path in self.reference() if path in recorded and self.text(path) is None]
+        return [path for path in self.book() if self.text(path) is None]
 
     def edited(self) -> set[str]:
-        """Returns the sources that are neither the recorded nor the current version of the book."""
-        books = (self.book(), workspace.tree(self.stage.name))
+        """Returns the sources that are neither the recorded version nor that of the release."""
+        books = (self.book(), self.checkout.tree(self.stage))
         return {
             path
             for path, text in self.sources().items()
@@ -130,7 +143,7 @@ class Folder:
         """Returns the file and line of each unresolved merge conflict."""
         return [
             (path, number)
-            for path in sorted({*self.sources(), *self.reference()})
+            for path in sorted({*self.sources(), *self.book()})
             for number, line in enumerate((self.text(path) or "").splitlines(), 1)
             if line.startswith(CONFLICT)
         ]
@@ -144,9 +157,11 @@ class Folder:
             temporary.replace(self.path / BOOK)
             self.__dict__.pop("moves", None)
             compile_commands.write_for_tree(self.path)
-        state = {"format": FORMAT, "stage": self.stage.name, "given": self.given}
+        state = {"format": FIRST_FORMAT, "stage": self.stage.name, "given": self.given}
         if self.essentials:
             state |= {"format": ESSENTIALS_FORMAT, "essentials": True}
+        if self.is_fixed or self.release != UNRECORDED:
+            state |= {"format": FORMAT, "release": str(self.release), "fixed": self.is_fixed}
         write_if_changed(self.path / STATE, json.dumps(state, indent=1) + "\n")
 
 
@@ -190,9 +205,10 @@ def read(path: Path) -> Folder:
     file = shown(path / STATE)
     names = story.load().names
     if not isinstance(state, dict) or not isinstance(state.get("stage"), str):
-        remedy = f'write {{"format": {FORMAT}, "stage": "{names[1]}"}} there, with your stage'
+        example = {"format": FORMAT, "stage": names[1], "release": str(CURRENT.release)}
+        remedy = f"write {json.dumps(example)} there, with your stage and release"
         raise Refusal(f"{file} can't be read", remedy)
-    if state.get("format") not in (FORMAT, ESSENTIALS_FORMAT):
+    if state.get("format") not in (FIRST_FORMAT, ESSENTIALS_FORMAT, FORMAT):
         raise Refusal(
             f"{file} was written by another version of the book", "use that version's ./book"
         )
@@ -203,4 +219,16 @@ def read(path: Path) -> Folder:
         )
     given = state.get("given", [])
     given = [name for name in given if isinstance(name, str)] if isinstance(given, list) else []
-    return Folder(path, story.load().stage(state["stage"]), given, state.get("essentials") is True)
+    stage = story.load().stage(state["stage"])
+    essentials, is_fixed = (state.get(key) is True for key in ("essentials", "fixed"))
+    return Folder(path, stage, given, essentials, _release(state, file), is_fixed)
+
+
+def _release(state: dict[str, Any], file: str) -> Release:
+    if state["format"] != FORMAT:
+        return UNRECORDED
+    try:
+        return checkouts.named(str(state.get("release", "")))
+    except Refusal as refusal:
+        message = f"{file} has an unusable release: {refusal.message}"
+        raise Refusal(message, refusal.remedy) from None

@@ -13,7 +13,7 @@ from pathlib import Path
 
 from book.common import process
 from book.common.refusal import Refusal
-from book.own import layout, stubbing, variables
+from book.own import layout, overloads, stubbing, variables
 from book.own.bodies import Function, by_name
 from book.own.folder import CONFLICT
 
@@ -38,6 +38,10 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
         return Merged(after)
     old, written, new = by_name([before, yours, after] if code else [""] * 3)
     written = variables.keyed_like(written, old)
+    former = overloads.former_keys(old, new)
+    if written.keys().isdisjoint(old.keys() - new.keys()):  # the reader has the new parameters
+        written = overloads.with_keys(written, former)
+    new = overloads.with_keys(new, former)
     # An editor may have split a body that is one line in the book.
     multiline = {
         name for side in (old, written, new) for name, one in side.items() if "\n" in one.body
@@ -67,7 +71,7 @@ def merge(before: str, yours: str, after: str, book: str, code: bool = True) -> 
     done.dropped = [
         name
         for name, one in written.items()
-        if name not in placed and "\n" in one.body and is_written(one.body, old.get(name))
+        if name not in placed and name in multiline and is_written(one.body, old.get(name))
     ]
     return done
 

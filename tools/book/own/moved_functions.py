@@ -11,7 +11,6 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from difflib import SequenceMatcher
 
-from book.exercises import workspace
 from book.own import layout, merge, stubbing
 from book.own.bodies import Function, by_name, functions
 from book.own.folder import Folder
@@ -70,7 +69,7 @@ def plan(
 ) -> Plan:
     """`book` and `yours` are the old book's files and the reader's, with the book's renames
     applied. `handed_out` are the files of `stage`, with their stubs."""
-    found, current = Plan(), workspace.tree(stage.name)
+    found, current = Plan(), folder.target.tree(stage)
     for source, text in yours.items():
         if not source.endswith(SOURCES) or book.get(source) in (None, current.get(source)):
             continue
@@ -98,7 +97,7 @@ def _moves_from(
     current: dict[str, str],
 ) -> Iterator[Move]:
     # The private names of `source` have been renamed already, even in the names of its functions.
-    private, same_stage = folder.moves.private.get(source, {}), workspace.tree(folder.stage.name)
+    private, same_stage = folder.moves.private.get(source, {}), folder.target.tree(folder.stage)
     table = {renamed(old, private): new for old, new in moved.load().functions.items()}
     before, written = by_name([book[source], yours[source]])
     remaining = {one.name for one in functions(current.get(source, ""))}

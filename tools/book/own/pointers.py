@@ -1,15 +1,14 @@
 """Says which of the reader's functions to look at after a failure, and where they are explained."""
 
 import re
+from functools import partial
 
 from book.common.paths import shown
-from book.exercises import workspace
 from book.own import bodies, failures, goals, messages, notes, variables
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.probes import Probe
 from book.own.suspects import Search
-from weave import story
 
 MAX_GUESSES = 3  # functions that are named if no experiment found the faulty one
 
@@ -59,8 +58,8 @@ def _calls(own: Folder, probe: Probe, executed: list[Probe]) -> list[str]:
     words = set(re.findall(r"\w+", probe.yours.body))
     if added := [one for one in executed if not one.book and _name(one) in words]:
         return [f"  The mistake may be in your helper {_names(added)}."]
-    wanted = notes.helpers_of(own.stage, probe.path, probe.book) if probe.book else []
-    called = notes.helpers_of(own.stage, probe.path, probe.yours)
+    helpers_of = partial(notes.helpers_of, own.checkout, own.stage, probe.path)
+    wanted, called = helpers_of(probe.book) if probe.book else [], helpers_of(probe.yours)
     missing = " and ".join(name for name in wanted if name not in called)
     output = [f"  Unlike your version, the book's calls {missing}."] if missing else []
     names = variables.used(messages.without_messages(probe.book.body)) if probe.book else set()
@@ -72,8 +71,7 @@ def _calls(own: Folder, probe: Probe, executed: list[Probe]) -> list[str]:
 
 
 def _is_earlier(own: Folder, probe: Probe) -> bool:
-    previous = story.load().previous(own.stage)
-    before = workspace.tree(previous.name).get(probe.path, "") if previous else ""
+    before = own.checkout.tree_before(own.stage).get(probe.path, "")
     return any(one.name == probe.yours.name for one in bodies.functions(before))
 
 

@@ -39,7 +39,7 @@ class Probe:
 
 
 def find(own: Folder, sources: dict[str, str]) -> Iterator[Probe]:
-    recorded, current = own.book(), own.reference()
+    recorded, current = own.book(), own.checkout.tree(own.stage)
     for path, text in sources.items():
         versions = [recorded.get(path, ""), current.get(path, "")]
         if text in versions or not stubbing.is_to_write(path):

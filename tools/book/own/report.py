@@ -9,13 +9,24 @@ from itertools import groupby
 
 from book.common import terminal
 from book.common.paths import shown
-from book.exercises import loop, workspace
+from book.exercises import loop
 from book.exercises.judge import Verdict
-from book.own import bodies, callers, driver, failures, goals, passages, pointers, steps, stubbing
+from book.own import (
+    bodies,
+    callers,
+    contracts,
+    driver,
+    failures,
+    goals,
+    overloads,
+    passages,
+    pointers,
+    steps,
+    stubbing,
+)
 from book.own.failures import Failure
 from book.own.folder import Folder
 from book.own.suspects import Search
-from weave import story
 
 MAX_LISTED = 5  # the number of entries that are shown of a long list
 STYLES = {"✓": "green", "✗": "bold red", "Goal:": "bold"}  # by a line's first word
@@ -35,7 +46,11 @@ def print_results(
         return
     ran, stubs = sum(result.ran for result in results), own.stubs()
     names = [name for _, _, name in stubs]
-    failed = failures.parse([text for result in results for text in result.lines])
+    header, output = (
+        own.text(failures.ERRORS) or "",
+        (text for one in results for text in one.lines),
+    )
+    failed = failures.parse([failures.with_error_names(text, header) for text in output])
     real_failures = [one for one in failed if not one.stub]
     stopped = _in_writing_order(own, [one for one in failed if one.stub], names)
     pointer = partial(pointers.lines, own, search) if search else None
@@ -131,13 +146,12 @@ def print_stubs(own: Folder, limit: int = MAX_LISTED) -> None:
             terminal.line(f"to write {shown(own.path / path)}:{line}   {name}")
     if len(stubs) > limit:
         terminal.line(f"         … and {len(stubs) - limit} more: ./book own status")
-    if not own.essentials and (supplied := steps.supplied_names(own.stage)):
+    if not own.essentials and (supplied := steps.supplied_names(own.stage, own.checkout)):
         terminal.line(f"provided {', '.join(supplied)}: the compiler needs the body")
 
 
 def print_conflicts(own: Folder, base: dict[str, str] | None = None) -> None:
     """`base` has the book's files before the merge, by default those of the previous stage."""
-    previous = story.load().previous(own.stage) or own.stage
     for path, line in own.conflicts():
         terminal.line(
             f"conflict {shown(own.path / path)}:{line}   your version above, the book's below",
@@ -148,19 +162,22 @@ def print_conflicts(own: Folder, base: dict[str, str] | None = None) -> None:
             terminal.line(f"    The change is explained in {found.passage.title}:")
             terminal.line(f"      {found.passage.address}")
         if name:
-            print_change(own, base or workspace.tree(previous.name), path, name)
+            print_change(own, base or own.checkout.tree_before(own.stage), path, name)
 
 
 def print_change(own: Folder, base: dict[str, str], path: str, name: str) -> None:
     """Prints how the book has changed a function since the files `base`."""
+    before, after = bodies.by_name([base.get(path, ""), own.book().get(path, "")])
+    after = overloads.with_keys(after, overloads.former_keys(before, after))
+    keys = [key for key, one in before.items() if name in (one.name, one.name + one.arguments)]
     old, new = (
         [
             text.strip()
-            for one in bodies.functions(files.get(path, ""))
-            if name in (one.name, one.name + one.arguments)
-            for text in one.body.strip().splitlines()
+            for key in keys
+            if key in side
+            for text in side[key].body.strip().splitlines()
         ]
-        for files in (base, own.book())
+        for side in (before, after)
     )
     rows = list(difflib.unified_diff(old, new, n=1, lineterm=""))[3:] if old else []
     if rows:
@@ -170,10 +187,22 @@ def print_change(own: Folder, base: dict[str, str], path: str, name: str) -> Non
         terminal.line(f"      {text}", {"-": "red", "+": "green"}.get(row[0]))
 
 
+def print_contracts(own: Folder, base: dict[str, str]) -> None:
+    """Lists the functions whose declarations the book has changed since the files `base`."""
+    changes = list(contracts.changes(base, own.book()))
+    if changes:
+        terminal.line("These functions have changed. Check your version of each, and your calls:")
+    for one in changes:
+        terminal.line(f"{one.kind:9} {one.name} in {shown(own.path / one.path)}")
+        for sign, style, signatures in (("-", "red", one.removed), ("+", "green", one.added)):
+            for signature in signatures:
+                terminal.line(f"      {sign} {signature}", style)
+
+
 def _function_at(own: Folder, path: str, line: int) -> str:
     """Returns the name of the book's function around a conflict, or an empty string. A
     file with conflict markers may not parse, so this looks upwards for a function's first line."""
-    book = own.reference().get(path, "") if stubbing.is_to_write(path) else ""
+    book = own.book().get(path, "") if stubbing.is_to_write(path) else ""
     rows = book.split("\n")
     heads = {
         rows[one.line - 1].strip().partition("(")[0]: one.name for one in bodies.functions(book)

@@ -9,11 +9,10 @@ from book.common import process
 from book.common.paths import BUILD, shown
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.exercises import judge, workspace
+from book.exercises import judge
 from book.exercises.build_tree import sync_files
-from book.own import driver, layout, probes, stubbing
+from book.own import driver, layout, probes, relocation, stubbing
 from book.own.folder import Folder
-from weave import story
 from weave.cpp import testcases
 from weave.digests import digest
 from weave.files import write_if_changed
@@ -31,16 +30,16 @@ def suites(own: Folder, everything: bool = False, only: str = "") -> dict[str, l
     """Returns the test suites of each module, in dependency order. By default these are the suites
     in test files that the stage or the reader added or changed. `everything` selects all suites,
     and `only` selects those with a matching test."""
-    last = story.load().previous(own.stage)
-    before = workspace.tree(last.name) if last and not (everything or only) else {}
-    # An unedited file counts as the book's current version, even if an earlier release wrote it.
-    current, edited = workspace.tree(own.stage.name), own.edited()
+    before = {} if everything or only else own.checkout.tree_before(own.stage)
+    # An unedited file counts as the release's version, even if an earlier book wrote it.
+    current, edited = own.checkout.tree(own.stage), own.edited()
+    moves = relocation.between(own.book(), current)
     wanted = only.split("-")[0].split(":") if only.split("-")[0] else ["*"]
     found: dict[str, dict[str, None]] = {}
     for path, text in own.sources().items():
         if not path.endswith(TEST) or "/oracle/" in path:
             continue
-        moved = own.moves.path(path)
+        moved = moves.path(path)
         version = text if path in edited else current.get(moved, text)
         if not layout.equal_ignoring_whitespace(before.get(moved, ""), version):
             for test in testcases.read(path, text):
@@ -94,10 +93,11 @@ class Mirror:
         self._incompatible = set(incompatible)
 
     def sync(self) -> None:
-        paths = self.folder.book() | self.folder.reference()
+        checkout = self.folder.checkout
+        paths = self.folder.book() | checkout.tree(self.folder.stage)
         files = {path: self.folder.text(path) for path in paths}
         existing = {path: text for path, text in files.items() if text is not None}
-        stub_header = {stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT + probes.HEADER_TEXT}
+        stub_header = {stubbing.STUB_HEADER: stubbing.stub_header(checkout) + probes.HEADER_TEXT}
         sources = self.folder.sources()
         found = list(probes.find(self.folder, sources))
         if (surroundings := probes.surroundings(sources, found)) != self._valid_for:
@@ -112,10 +112,14 @@ class Mirror:
     def configure(self, target: str = "") -> None:
         """Files that the reader edits are compiled separately, and the others as a unity build.
         With a `target`, only the headers of that target are precompiled."""
+        checkout, stage = self.folder.checkout, self.folder.stage
+        book, before = checkout.tree(stage), checkout.tree_before(stage)
         own_sources = sorted(
             path.removeprefix("code/")
             for path, text in self.folder.sources().items()
-            if path.endswith(".cpp") and not path.endswith(TEST) and self._is_edited(path, text)
+            if path.endswith(".cpp") and not path.endswith(TEST)
+            if not layout.equal_ignoring_whitespace(text, book.get(path, ""))
+            or stubbing.new_names(path, book.get(path, ""), before.get(path, ""))
         )
         done = cmake.configure(
             self.tree, self.build_dir, target=target, alone=";".join(own_sources)
@@ -125,15 +129,6 @@ class Mirror:
                 f"CMake could not configure {shown(self.folder.path)}:\n{done.tail(12)}",
                 "compare its CMakeLists.txt with the book's: ./book own diff",
             )
-
-    def _is_edited(self, path: str, text: str) -> bool:
-        stage = self.folder.stage
-        last = story.load().previous(stage)
-        before = workspace.tree(last.name).get(path, "") if last else ""
-        book = workspace.tree(stage.name).get(path, "")
-        return not layout.equal_ignoring_whitespace(text, book) or bool(
-            stubbing.new_names(path, book, before)
-        )
 
     def compile(self, targets: list[str], progress: cmake.Tell | None = None) -> process.Done:
         """Builds `targets`. The errors in the result are the reader's, and never a probe's."""

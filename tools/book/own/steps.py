@@ -8,7 +8,9 @@ from pathlib import Path
 from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import assistants, workspace
-from book.own import essentials, moved_functions, notes, stubbing
+from book.exercises.releases import Release
+from book.own import checkouts, essentials, moved_functions, notes, retirement, stubbing
+from book.own.checkouts import CURRENT, Checkout
 from book.own.folder import Folder
 from book.own.merge import Merged, merge
 from weave import moved, story
@@ -16,21 +18,16 @@ from weave.files import write_if_changed
 from weave.story import Stage
 from weave.trees.emit import SOURCES
 
-RETIRED = "retired"  # the folder for the reader's versions of code that the book has removed
 RULES = assistants.rules(Path(__file__).with_name("assistants.md"))
 README = "README.md"
 README_TEXT = Path(__file__).with_name("readme.md").read_text(encoding="utf-8")
-EXTRA_FILES = {
-    stubbing.STUB_HEADER: stubbing.STUB_HEADER_TEXT,
-    assistants.NAME: RULES,
-    README: README_TEXT,
-}
 
 
 @dataclass
 class Changes:
     """What an update of the tree did."""
 
+    release: Release  # of the tree before the update
     stubs: int = 0  # the number of new functions to write
     files: int = 0  # the number of added or changed files
     # Backup copies of files from which the update removed the reader's code.
@@ -41,63 +38,72 @@ class Changes:
     base: dict[str, str] = field(default_factory=dict)  # the book's files before the update
 
 
-def handed_out(stage: Stage, only_essentials: bool = False) -> dict[str, str]:
+def extra_files(checkout: Checkout) -> dict[str, str]:
+    """Returns the files that a reader's tree has besides those of its stage."""
+    header = stubbing.stub_header(checkout)
+    return {stubbing.STUB_HEADER: header, assistants.NAME: RULES, README: README_TEXT}
+
+
+def handed_out(
+    stage: Stage, only_essentials: bool = False, checkout: Checkout = CURRENT
+) -> dict[str, str]:
     """Returns the stage's files, with a stub for each function that the previous stage did not
     have."""
-    last = story.load().previous(stage)
-    before = workspace.tree(last.name) if last else {}
     chapter = story.load().chapter(stage.chapter).title
-    stage_files = workspace.tree(stage.name)
+    before, stage_files = checkout.tree_before(stage), checkout.tree(stage)
     for path, text in stage_files.items():
         new = stubbing.new_functions(path, text, before.get(path, ""))
         names = {
             name
             for name, one in new.items()
-            if not only_essentials or essentials.includes(stage, one)
+            if not only_essentials or essentials.includes(stage, one, checkout)
         }
         if names:
             stage_files[path] = stubbing.with_stubs(
-                text, names, chapter, partial(notes.stub_notes, stage, path)
+                text, names, chapter, partial(notes.stub_notes, checkout, stage, path)
             )
     return stage_files
 
 
-def supplied_names(stage: Stage) -> list[str]:
+def supplied_names(stage: Stage, checkout: Checkout) -> list[str]:
     """Returns the stage's new functions that get no stub, because the compiler needs their
     bodies."""
-    last = story.load().previous(stage)
-    before = workspace.tree(last.name) if last else {}
-    tree = workspace.tree(stage.name).items()
+    before = checkout.tree_before(stage)
     return [
         name
-        for path, text in tree
+        for path, text in checkout.tree(stage).items()
         for name in stubbing.supplied_functions(path, text, before.get(path, ""))
     ]
 
 
-def begin(path: Path, stage: Stage, only_essentials: bool = False) -> tuple[Folder, Changes]:
-    files = handed_out(stage, only_essentials=only_essentials)
-    folder = Folder(path, stage, essentials=only_essentials)
-    workspace.write(path, EXTRA_FILES | files)
-    folder.save(workspace.tree(stage.name))
-    return folder, Changes(count(files.values()), len(files))
+def begin(
+    path: Path, stage: Stage, only_essentials: bool = False, fixed: Release | None = None
+) -> tuple[Folder, Changes]:
+    """Creates a tree that stays at the release `fixed`, or else follows the current book."""
+    checkout = checkouts.of(fixed) if fixed else CURRENT
+    files = handed_out(stage, only_essentials, checkout)
+    folder = Folder(path, stage, [], only_essentials, checkout.release, is_fixed=bool(fixed))
+    workspace.write(path, extra_files(checkout) | files)
+    folder.save(checkout.tree(stage))
+    return folder, Changes(folder.release, count(files.values()), len(files))
 
 
 def advance(folder: Folder) -> Changes:
-    return update_to(folder, story.load().stages[folder.stage.number])
+    return update_to(folder, folder.target.stages_after(folder.stage)[0])
 
 
 def update_to(folder: Folder, stage: Stage) -> Changes:
-    """Updates the tree to the current book's `stage`. No file is written until all are merged, and
+    """Updates the tree to `stage` of `folder.target`. No file is written until all are merged, and
     an interrupted update can be run again."""
-    moves, current = folder.moves, workspace.tree(stage.name)
+    target = folder.target
+    moves, current = folder.moves, target.tree(stage)
     book = {moves.path(path): moves.text(path, text) for path, text in folder.book().items()}
     # An update within a stage assigns no further function, because a stub would lower the mark.
     is_same_stage = stage.name == folder.stage.name
-    fresh = dict(current) if is_same_stage else handed_out(stage, folder.essentials)
+    fresh = dict(current) if is_same_stage else handed_out(stage, folder.essentials, target)
     readers = _relocated(folder, {*book, *fresh})
     plan = moved_functions.plan(folder, stage, book, readers, fresh)
-    changes, remaining = Changes(base=book), readers | plan.yours
+    changes, remaining = Changes(folder.release, base=book), readers | plan.yours
     written = {path: readers[path] for path in readers.keys() - book.keys() - fresh.keys()}
     retired = set()
     for path, after in (fresh | plan.handed_out).items():
@@ -113,6 +119,8 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
     retired |= plan.fill(written)
     removed = [path for path in book if path not in fresh and path != README]
     retired |= {p for p in removed if remaining.get(p) and _is_written(remaining[p], book[p])}
+    if folder.is_outdated():
+        retired |= retirement.files_that_lose_text(book, remaining, written, plan) - {README}
     replaced = readers.keys() & {*written, *plan.yours}
     changes.stubs = count(written.values()) - count(readers[path] for path in replaced)
     written = {path: text for path, text in written.items() if text != folder.text(path)}
@@ -120,17 +128,15 @@ def update_to(folder: Folder, stage: Stage) -> Changes:
         # Replace the README unless the reader has edited it.
         written[README] = README_TEXT
     copies = {path: readers[path] for path in sorted(retired)} | _displaced(folder)
-    for path, text in copies.items():
-        changes.retired.append(f"{RETIRED}/{stage}/{path}")
-        folder.write(changes.retired[-1], text)
+    changes.retired = [retirement.keep(folder, stage, *copy) for copy in copies.items()]
     # A function's new file is written before its old file, so that an interruption cannot lose it.
     for path in sorted(written, key=lambda each: (each not in plan.handed_out, each in plan.yours)):
         folder.write(path, written[path], moves.old_path(path))
     for path in (*removed, *moves.paths):
         (folder.path / path).unlink(missing_ok=True)
-    write_if_changed(folder.path / stubbing.STUB_HEADER, stubbing.STUB_HEADER_TEXT)
+    write_if_changed(folder.path / stubbing.STUB_HEADER, stubbing.stub_header(target))
     changes.files = len(written)
-    folder.stage = stage
+    folder.stage, folder.release = stage, target.release
     names = moves.paths | moves.names | moved.load().functions
     folder.given = [names.get(name, name) for name in folder.given]
     folder.save(current)

@@ -2,23 +2,25 @@
 
 import re
 from collections.abc import Callable, Iterable, Iterator
-from pathlib import Path
 
+from book.own import overloads
 from book.own.bodies import Function, by_name
+from book.own.checkouts import Checkout
 from weave.pages.coverage import exempt
 from weave.trees.emit import SOURCES
 
 # The header that defines `yoursToWrite`. The book's CMakeLists.txt includes it in every source.
 STUB_HEADER = "code/yours.hpp"
-STUB_HEADER_TEXT = "\n".join(
-    Path(__file__).with_name(name).read_text(encoding="utf-8")
-    for name in ("yours.hpp", "printers.hpp")
-)
 CALL = re.compile(r'\byoursToWrite\(\s*"(?P<chapter>[^"\n]*)",\s*"(?P<name>[^"\n]*)"\s*\)')
 SEE = "// See chapter"
 # A stub's comment begins with SEE, or in trees of earlier releases with the second text.
 OPENING = f"{SEE}|// Where it must stop, a test looks for these words:"
 UNEDITED_STUB = re.compile(rf"\s*(?:(?={OPENING})(?://[^\n]*\n\s*)+)?{CALL.pattern};\s*")
+
+
+def stub_header(checkout: Checkout) -> str:
+    """Returns the text of STUB_HEADER."""
+    return "\n".join(checkout.text(f"tools/book/own/{name}.hpp") for name in ("yours", "printers"))
 
 
 def is_to_write(path: str) -> bool:
@@ -45,7 +47,8 @@ def _new(path: str, text: str, before: str) -> list[tuple[str, Function]]:
     if not is_to_write(path) or text == before:
         return []
     new, old = by_name([text, before])
-    return [(name, one) for name, one in new.items() if name not in old]
+    former = overloads.former_keys(old, new)
+    return [(name, one) for name, one in new.items() if former.get(name, name) not in old]
 
 
 def with_stubs(

@@ -40,7 +40,7 @@ def file(folder: Folder, name: str, known: dict[str, str]) -> str:
 def find(folder: Folder, name: str) -> list[Pair]:
     """Returns the functions with this name, or all functions of a class. The name is written as in
     an excerpt directive, or as the FILE:LINE that `./book own status` prints."""
-    tree = folder.reference()
+    tree = folder.book()
     location = LINE.search(name)
     if location and (path := file(folder, LINE.sub("", name), tree)):
         return [_at(folder, path, int(location[1]))]
@@ -78,7 +78,7 @@ def _class_members(name: str, symbols: list[Symbol]) -> list[Symbol]:
 
 def _at(folder: Folder, path: str, line: int) -> Pair:
     text = folder.text(path) or ""
-    for pair in pairs(folder, path, folder.reference()[path]):
+    for pair in pairs(folder, path, folder.book()[path]):
         if pair.yours.line <= line <= text.count("\n", 0, pair.yours.end) + 1:
             return pair
     raise Refusal(

@@ -6,22 +6,26 @@ Each result is saved as soon as it is ready, so an interrupted run resumes where
 import json
 import shutil
 from contextlib import suppress
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from book.common import saved, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
+from book.exercises.releases import Release
 from book.grading import copies, review, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Concern, Review
 from book.grading.sandbox import Sandbox
 from book.grading.submissions import Submission
+from book.own import checkouts
+from book.own.checkouts import MissingHistory
 from book.project import baseline, building, commands, handed_in, marking, milestone, report
 from book.project.marking import POINTS, Mark
 from book.project.milestone import Milestone
 from weave.digests import digest
 from weave.files import write_if_changed
+from weave.story import Stage
 
 COLUMNS = ("submission", "tests", "faults", "points", "of", "failing seed", "given", "remark")
 BASELINE_COLUMNS = ("baseline", "share")
@@ -30,8 +34,9 @@ CACHE = ".judged"  # the folder of cached results, beside the reports
 
 @dataclass(frozen=True)
 class Result:
-    """One student's result. `row` holds the table's columns after the name, `text` is the feedback,
-    and `judged` is a digest of the inputs, which decides whether a cached result can be reused."""
+    """One student's result. `row` holds the table's columns after the name, or nothing if the
+    tree's tests could not be used. `text` is the feedback, and `judged` is a digest of the inputs,
+    which decides whether a cached result can be reused."""
 
     row: list[str]
     text: str
@@ -45,7 +50,9 @@ def mark(
     seeds: str,
     out: Path | None,
     start: baseline.Start | None = None,
+    release: Release = checkouts.UNRECORDED,
 ) -> None:
+    """Grades with the tests of `release`, which no submission can influence."""
     if not stage:
         raise Refusal("--submissions requires --stage", "add it, such as --stage ELECTION")
     assignment = milestone.for_stage(milestone.named(stage), first, seeds)
@@ -66,20 +73,29 @@ def mark(
         raise Refusal(f"{shown(reports)} can't be written: {error.strerror}", remedy) from None
     box = commands.found_sandbox()
     terminal.line(f"Sandbox: {box.name}")
-    untouched = start.points(assignment, box) if start else None
+    terminal.line(f"Tests: release {release}")
+    untouched = None
+    try:
+        assignment = replace(assignment, checkout=checkouts.of(release))
+        untouched = start.points(assignment, box) if start else None
+    except MissingHistory as missing:
+        to_review.add(Concern("", missing.message, missing.remedy))
     rows, provisional = [[*COLUMNS, *(BASELINE_COLUMNS if start else ())]], {}
     for number, submission in enumerate(found, 1):
         name = submission.name
         with terminal.Step(f"Grading {name}, {number} of {len(found)}") as step:
-            result = _result(submission, assignment, reports, box, step, to_review, start)
+            result = _result(submission, assignment, release, reports, box, step, to_review, start)
             reason = to_review.withholding_reason(name)
             step.note = "withheld" if reason else f"{result.row[2]} of {POINTS}"
-        provisional[name] = points = float(result.row[2])
         row = ["", "", "", str(POINTS), "", "", reason] if reason else result.row
-        text = result.text
-        if untouched is not None:
-            row = [*row, f"{untouched:g}", "" if reason else baseline.share(points, untouched)]
-            text += f"{baseline.describe(points, untouched)}\n"
+        text, share = result.text, ""
+        if result.row:
+            provisional[name] = points = float(result.row[2])
+            if untouched is not None:
+                share = "" if reason else baseline.share(points, untouched)
+                text += f"{baseline.describe(points, untouched)}\n"
+        if start:
+            row = [*row, "" if untouched is None else f"{untouched:g}", share]
         rows.append([name, *row])
         file = reports / f"{submission.stem}.txt"
         other = reports / review.WITHHELD / file.name
@@ -91,12 +107,14 @@ def mark(
     terminal.line(
         f"The grades are in {shown(table)}, and each student's feedback is in {shown(reports)}."
     )
-    to_review.write(out / f"{assignment.stage}-{review.FILE}", list(provisional), provisional)
+    names = [submission.name for submission in found]
+    to_review.write(out / f"{assignment.stage}-{review.FILE}", names, provisional)
 
 
 def _result(
     submission: Submission,
     assignment: Milestone,
+    release: Release,
     reports: Path,
     box: Sandbox,
     step: terminal.Step,
@@ -107,7 +125,7 @@ def _result(
     cache_file = reports / CACHE / f"{submission.stem}.json"
     tree = building.BUILD_DIR / digest(str(cache_file.resolve()))[:10]
     try:
-        student_tree = _tree(submission, assignment, to_review)
+        student_tree = _tree(submission, assignment.stage, release, to_review)
         if start and (problem := start.mismatch(student_tree)):
             remedy = "check the option --essentials, or grade this tree separately"
             to_review.add(Concern(submission.name, problem, remedy, withholds=False))
@@ -118,6 +136,8 @@ def _result(
                 return cached
         with marking.grader(assignment, student_tree, tree, box, step) as grader:
             got = grader.grade()
+    except (handed_in.OtherRelease, MissingHistory) as error:
+        return Result([], f"{error}\n")
     except InvalidSubmission as error:
         return Result(["0", "0", "0", str(POINTS), "", "", str(error)], f"{error}\n")
     finally:
@@ -127,9 +147,11 @@ def _result(
     return result
 
 
-def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> handed_in.Tree:
+def _tree(
+    submission: Submission, stage: Stage, release: Release, to_review: Review
+) -> handed_in.Tree:
     """The student's tree. Adds a concern unless the uploads contain exactly one version of it,
-    which is readable and at the right stage."""
+    which is readable, at the right stage and of the right release."""
 
     def add_concern(problem: str, remedy: str, withholds: bool = True) -> None:
         to_review.add(Concern(submission.name, problem, remedy, withholds))
@@ -143,7 +165,7 @@ def _tree(submission: Submission, assignment: Milestone, to_review: Review) -> h
         for label, folder in work.folders:
             if handed_in.is_tree(folder):
                 try:
-                    tree = handed_in.read_tree(folder, assignment.stage)
+                    tree = handed_in.read_tree(folder, stage, release)
                 except InvalidSubmission as error:
                     versions[label] = error
                     continue

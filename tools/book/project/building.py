@@ -12,24 +12,20 @@ from book.common import process
 from book.common.paths import BUILD
 from book.common.refusal import Refusal
 from book.cpp import cmake, headers
-from book.exercises import workspace
 from book.exercises.build_tree import SOURCE, replaced, sync_files
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.sandbox import Limits, Mount, Sandbox
-from book.own import layout, stubbing
-from book.project import faults, running
+from book.own import layout
+from book.project import running
 from book.project.handed_in import Tree
-from book.project.milestone import Milestone
+from book.project.milestone import STUB_HEADER, Milestone
 from weave.digests import digest
 from weave.files import write_if_changed
 from weave.lint.rooms import room_of
 
 BUILD_DIR = BUILD / "project"
 COMPILE_LIMITS = Limits(processes=running.TASKS, seconds=180)  # for each compiler process
-# At its usual path, CMake would include this header in every source, and no object could come from
-# ccache.
-STUB_HEADER = "code/holes/yours.hpp"
-INCLUDE_STUB_HEADER = '#include "holes/yours.hpp"\n#line 1\n'
+INCLUDE_STUB_HEADER = f'#include "{STUB_HEADER.removeprefix("code/")}"\n#line 1\n'
 
 
 class Build:
@@ -39,10 +35,10 @@ class Build:
     def __init__(self, milestone: Milestone, student_tree: Tree, tree: Path, box: Sandbox) -> None:
         self.milestone, self.student_tree, self.tree, self.box = milestone, student_tree, tree, box
         self.build_dir, self.reference = tree / "b", tree / "book"
-        self.book = workspace.tree(milestone.stage.name)
+        self.book = milestone.supplied()
         self.tests = milestone.tests()
         self.test_programs = sorted({f"{room_of(path)}_test" for path in self.tests})
-        self.fault_programs = sorted({fault.program for fault in faults.for_stage(milestone.stage)})
+        self.fault_programs = sorted({fault.program for fault in milestone.fault_kinds()})
 
     def make(self, progress: cmake.Tell | None = None) -> None:
         """Builds the student's programs in `build_dir`, and the book's programs in `reference`."""
@@ -51,15 +47,7 @@ class Build:
         files = dict.fromkeys(self.student_tree.missing(), "") | self.student_tree.files
         separate = self._outside_unity_build(files)
         contents = [part for path, text in sorted(self.book.items()) for part in (path, text)]
-        inputs = digest(
-            *contents,
-            faults.DRIVER,
-            stubbing.STUB_HEADER_TEXT,
-            separate,
-            *files,
-            *self.tests,
-            *cmake.options(),
-        )
+        inputs = digest(*contents, separate, *files, *self.tests, *cmake.options())
         stamp = self.tree / "made.txt"
         if not stamp.is_file() or stamp.read_text(encoding="utf-8") != inputs:
             shutil.rmtree(self.tree, ignore_errors=True)
@@ -88,10 +76,7 @@ class Build:
     ) -> None:
         # The stub header lets GoogleTest print the node's values by name.
         tests = {path: INCLUDE_STUB_HEADER + files[path] for path in self.tests}
-        sync_files(
-            self.tree,
-            files | tests | {STUB_HEADER: stubbing.STUB_HEADER_TEXT, SOURCE: faults.DRIVER},
-        )
+        sync_files(self.tree, files | tests)
         done = cmake.configure(
             self.tree,
             self.build_dir,

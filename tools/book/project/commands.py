@@ -5,9 +5,10 @@ from pathlib import Path
 from book.common import terminal
 from book.common.paths import shown, typed
 from book.common.refusal import Refusal
+from book.exercises.releases import Release
 from book.grading import sandbox
 from book.own import folder
-from book.project import baseline, building, faults, handed_in, marking, milestone, report
+from book.project import baseline, building, handed_in, marking, milestone, report
 from book.project.running import RunResult
 from weave.digests import digest
 
@@ -15,17 +16,23 @@ LAST_LINES = 200  # how much of a seed's output is shown
 
 
 def mark(
-    path: Path | None, stage: str, first: str, seeds: str, start: baseline.Start | None = None
+    path: Path | None,
+    stage: str,
+    first: str,
+    seeds: str,
+    start: baseline.Start | None = None,
+    release: Release | None = None,
 ) -> bool:
     """Prints the tree's mark, and returns whether it has full marks."""
-    path, student_tree = _tree(path, stage)
-    assignment = milestone.for_stage(student_tree.stage, first, seeds)
+    path, student_tree = _tree(path, stage, release)
+    assignment = milestone.for_stage(student_tree.stage, first, seeds, student_tree.checkout)
+    title = f"Grading {student_tree.stage} of release {assignment.checkout.release}"
     box = found_sandbox()
     untouched = start.points(assignment, box) if start else None
     if start and (problem := start.mismatch(student_tree)):
         terminal.warn(problem)
     with (
-        terminal.Step(f"Grading {student_tree.stage} in {shown(path)}") as step,
+        terminal.Step(f"{title} in {shown(path)}") as step,
         marking.grader(assignment, student_tree, _build_folder(path), box, step) as grader,
     ):
         grade = grader.grade()
@@ -38,14 +45,14 @@ def mark(
     return step.ok
 
 
-def replay(path: Path | None, stage: str, first: str, seed: int) -> bool:
+def replay(
+    path: Path | None, stage: str, first: str, seed: int, release: Release | None = None
+) -> bool:
     """Runs the seed with every kind of fault, and returns whether all runs pass."""
-    path, student_tree = _tree(path, stage)
-    assignment, kinds = (
-        milestone.for_stage(student_tree.stage, first, f"{seed}..{seed}"),
-        faults.for_stage(student_tree.stage),
-    )
-    if not kinds:
+    path, student_tree = _tree(path, stage, release)
+    seeds = f"{seed}..{seed}"
+    assignment = milestone.for_stage(student_tree.stage, first, seeds, student_tree.checkout)
+    if not (kinds := assignment.fault_kinds()):
         raise Refusal(f"{student_tree.stage} has no fault injection tests", "omit --seed")
     box = found_sandbox()
     with (
@@ -73,10 +80,10 @@ def _print_result(name: str, result: RunResult) -> None:
         terminal.line(f"    {text}")
 
 
-def _tree(path: Path | None, stage: str) -> tuple[Path, handed_in.Tree]:
+def _tree(path: Path | None, stage: str, release: Release | None) -> tuple[Path, handed_in.Tree]:
     wanted = milestone.named(stage) if stage else None
     path = path or folder.find(None).path
-    return path, handed_in.read(path, wanted)
+    return path, handed_in.read(path, wanted, release)
 
 
 def found_sandbox() -> sandbox.Sandbox:

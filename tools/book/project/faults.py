@@ -3,14 +3,12 @@ the simulator."""
 
 import re
 from dataclasses import dataclass
-from pathlib import Path
 
-from book.exercises import workspace
+from book.own.checkouts import CURRENT, Checkout
 from book.project.running import Runner, RunResult
 from weave import story
 from weave.story import Stage
 
-DRIVER = Path(__file__).with_name("storms.cpp").read_text(encoding="utf-8")
 FAULT_TEST_TARGET = "exercise_raft"  # CMake's target for a source from outside the tree
 SIMULATOR = "simulate"
 FAULT_TEST = re.compile(r'__has_include\("(.+)"\).*\n.*\n\nTEST\(Faults, (\w+)\)')
@@ -33,19 +31,24 @@ class Fault:
         return runner.run(SIMULATOR, [str(seed), str(seed)], PASSED, VIOLATION)
 
 
-def for_stage(stage: Stage) -> list[Fault]:
+def driver(checkout: Checkout = CURRENT) -> str:
+    """Returns the source of the program FAULT_TEST_TARGET."""
+    return checkout.text("tools/book/project/storms.cpp")
+
+
+def for_stage(stage: Stage, checkout: Checkout = CURRENT) -> list[Fault]:
     """Returns the stage's kinds of tests. There are none before the stage that adds elections."""
-    tree = workspace.tree(stage.name)
+    tree = checkout.tree(stage)
     if "code/sim/simulate_main.cpp" in tree:
         return [Fault("Simulator", SIMULATOR)]
     return [
         Fault(name, FAULT_TEST_TARGET)
-        for path, name in FAULT_TEST.findall(DRIVER)
+        for path, name in FAULT_TEST.findall(driver(checkout))
         if f"code/{path}" in tree
     ]
 
 
 def first_stage(name: str) -> Stage | None:
     """Returns the stage that introduces a kind of faults, or None for the simulator."""
-    paths = (path for path, kind in FAULT_TEST.findall(DRIVER) if kind == name)
+    paths = (path for path, kind in FAULT_TEST.findall(driver()) if kind == name)
     return story.load().births.get(f"code/{next(paths, '')}")

@@ -3,16 +3,19 @@ are ignored."""
 
 import re
 import tempfile
+from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from book.common import saved
 from book.common.paths import shown
 from book.common.refusal import Refusal
-from book.exercises import migration, workspace
+from book.exercises import migration
+from book.exercises.releases import Release
 from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
-from book.own import folder, stubbing
+from book.own import checkouts, folder, stubbing
+from book.own.checkouts import Checkout, MissingHistory
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
@@ -29,11 +32,16 @@ class OtherStage(InvalidSubmission):
     """The tree is readable, but is not at the stage that is being graded."""
 
 
+class OtherRelease(InvalidSubmission):
+    """The tree needs the tests of another release than the one that is being graded."""
+
+
 @dataclass(frozen=True)
 class Tree:
     """A student's sources. `given` lists what the student has copied from the book, according to
     the tree's state file. `essentials` is None if the tree lacks that file."""
 
+    checkout: Checkout  # the book at the tree's release
     stage: Stage
     files: dict[str, str]
     given: list[str]
@@ -41,7 +49,7 @@ class Tree:
 
     def missing(self) -> list[str]:
         """Returns the stage's sources that this tree lacks."""
-        book = workspace.tree(self.stage.name)
+        book = self.checkout.tree(self.stage)
         return [path for path in book if is_student_source(path) and path not in self.files]
 
 
@@ -49,15 +57,15 @@ def is_student_source(path: str) -> bool:
     return stubbing.is_to_write(path) and path not in (stubbing.STUB_HEADER, RANDOM_HEADER)
 
 
-def read(path: Path, stage: Stage | None) -> Tree:
+def read(path: Path, stage: Stage | None, release: Release | None = None) -> Tree:
     """Reads the tree in the folder or archive `path`. If `stage` is None, the tree's state file
-    must name the stage."""
+    must name the stage. A tree of another release than a given `release` is rejected."""
     try:
         if not archives.is_archive(path) or not path.is_file():
-            return read_tree(_root(path, shown(path)), stage)
+            return read_tree(_root(path, shown(path)), stage, release)
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
             archives.unpack_unambiguous(path, Path(scratch))
-            return read_tree(_root(Path(scratch), shown(path)), stage)
+            return read_tree(_root(Path(scratch), shown(path)), stage, release)
     except OSError as error:
         reason = f"{shown(error.filename or path)} can't be read: {error.strerror}"
         raise InvalidSubmission(reason, "check its permissions") from None
@@ -86,12 +94,14 @@ def is_tree(path: Path) -> bool:
     return (path / "code" / "base").is_dir() and not (path / STORY).exists()
 
 
-def read_tree(root: Path, stage: Stage | None) -> Tree:
+def read_tree(root: Path, stage: Stage | None, release: Release | None = None) -> Tree:
     given: list[str] = []
-    essentials = None
+    essentials = recorded = None
     # The state file is optional, because archives and git repositories often omit .own/.
     if (root / folder.STATE).is_file():
         state = _state(root)
+        recorded = state.release
+        _require_release(recorded, release, "the tree belongs to")
         if stage and stage.name != state.stage.name:
             behind = state.stage.number < stage.number
             remedy = (
@@ -107,6 +117,38 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             f"the tree has no {folder.STATE}, so its stage is unknown",
             "give the stage with --stage",
         )
+    files = _sources(root)
+    if not recorded:
+        recorded = _closest_release(files, stage, release or checkouts.UNRECORDED)
+        _require_release(recorded, release, f"the tree has no {folder.STATE}, and resembles")
+    return _with_current_paths(Tree(checkouts.of(recorded), stage, files, given, essentials))
+
+
+def _require_release(found: Release, wanted: Release | None, subject: str) -> None:
+    if wanted and found != wanted:
+        remedy = f"grade it with --release {found}"
+        if found < wanted == checkouts.CURRENT.release:
+            remedy += ", or run ./book own update in the tree"
+        raise OtherRelease(f"{subject} release {found}, but {wanted} is being graded", remedy)
+
+
+def _closest_release(files: dict[str, str], stage: Stage, expected: Release) -> Release:
+    """Returns the release that has the most of `files` unchanged, and `expected` in case of doubt.
+    The tests of another release might not compile with the files, which would cost all points."""
+
+    def shared(release: Release) -> int:
+        checkout = checkouts.of(release)
+        tree = checkout.tree(stage) if stage.name in checkout.story.names else {}
+        return len(files.items() & tree.items())
+
+    counts = {expected: shared(expected)}
+    for release in checkouts.known():
+        with suppress(MissingHistory):
+            counts[release] = shared(release)
+    return max(counts, key=counts.__getitem__)
+
+
+def _sources(root: Path) -> dict[str, str]:
     files = {}
     for entry in [root / "code", *sorted((root / "code").rglob("*"))]:
         path = entry.relative_to(root).as_posix()
@@ -118,20 +160,20 @@ def read_tree(root: Path, stage: Stage | None) -> Tree:
             )
         if is_student_source(path) and entry.is_file():
             files[path] = _text(entry, path)
-    return _with_current_paths(Tree(stage, files, given, essentials))
+    return files
 
 
 def _with_current_paths(tree: Tree) -> Tree:
-    """Applies the book's file moves to a tree from an earlier release. Other changes need
+    """Applies the file moves up to the tree's release to an older tree. Other changes need
     `./book own update`, which the grader must not run: it would trust the student's copy of the old
     book, and could then put the book's solutions into the tree."""
-    name = tree.stage.name
-    moves = {old: new for old, new in migration.moves(name).items() if old in tree.files}
+    name, root = tree.stage.name, tree.checkout.root
+    moves = {old: new for old, new in migration.moves(name, root).items() if old in tree.files}
     files = dict(tree.files)
     for old in sorted(moves, key=lambda path: Path(path).name != Path(moves[path]).name):
         if moves[old] not in files:
             files[moves[old]] = files.pop(old)
-    files = {path: migration.with_new_includes(name, text) for path, text in files.items()}
+    files = {path: migration.with_new_includes(name, text, root) for path, text in files.items()}
     updated = replace(tree, files=files)
     for old, new in moves.items():
         if new not in tree.files and (room_of(old) != room_of(new) or updated.missing()):

@@ -10,9 +10,8 @@ from pathlib import Path
 
 from book.common import process, sources, terminal
 from book.common.refusal import Refusal
-from book.exercises import workspace
 from book.grading.sandbox import Sandbox
-from book.project import faults, running
+from book.project import running
 from book.project.building import Build
 from book.project.faults import Fault
 from book.project.handed_in import Tree
@@ -94,9 +93,7 @@ class Grader:
     def grade(self) -> Mark:
         self._tests()
         milestone = self.build.milestone
-        self.mark.faults = [
-            self._seeds(one, milestone.seeds) for one in faults.for_stage(milestone.stage)
-        ]
+        self.mark.faults = [self._seeds(one, milestone.seeds) for one in milestone.fault_kinds()]
         return self.mark
 
     def _tests(self) -> None:
@@ -156,12 +153,7 @@ def grader(
 
 def inputs_digest(student_tree: Tree, assignment: Milestone, box: Sandbox) -> str:
     """Returns a digest of everything that the mark depends on."""
-    texts = (
-        student_tree.files,
-        student_tree.given,
-        workspace.tree(assignment.stage.name),
-        assignment.tests(),
-    )
+    texts = (student_tree.files, student_tree.given, assignment.supplied(), assignment.tests())
     grader = sources.digest(("tools/book/project",))
     return digest(json.dumps(texts, sort_keys=True), repr(assignment.seeds), box.name, grader)
 

@@ -1,13 +1,17 @@
-"""Defines what a tree is graded on: a stage, the tests that count, and the seeds for fault
-injection."""
+"""Defines what a tree is graded on: a release, a stage, the tests that count, and the seeds for
+fault injection."""
 
+import ast
 import re
 from dataclasses import dataclass
 
 from book.common.refusal import Refusal
-from book.exercises import workspace
+from book.exercises.build_tree import SOURCE
 from book.lab.simulation import runs
+from book.own import stubbing
+from book.own.checkouts import CURRENT, Checkout
 from book.own.run_tests import TEST
+from book.project import faults
 from weave import story
 from weave.cpp import testcases
 from weave.errors import did_you_mean
@@ -15,25 +19,14 @@ from weave.lint.rooms import room_of
 from weave.story import Stage
 
 SEEDS = "100"
+# At its usual path, CMake would include this header in every source, and no object could come from
+# ccache.
+STUB_HEADER = "code/holes/yours.hpp"
 # These need libraries that not every machine has, and a mark must not depend on the machine.
 OPTIONAL = ("/oracle/", "/on_lmdb_test")
 # The tests of the printers check the test setup, and not the student's work. The time of a
 # lease's first checkpoint is a choice of the book's server, which a student need not copy.
-# Trees that were written before release 1.5.0 recognize their files by the suffix alone, and
-# accept a torn write whose entries overwrite each other. Those from before 1.8.0 neither
-# withdraw a write, nor allow for late ticks, nor reject writes after their data was deleted, nor
-# name the file of an error.
-UNGRADED = (
-    *OPTIONAL,
-    "/printers_test",
-    "/first_checkpoint_test",
-    "/foreign_files_test",
-    "/overwritten_tail_test",
-    "/withdrawal_test",
-    "/late_ticks_test",
-    "/rejected_writes_test",
-    "/error_files_test",
-)
+UNGRADED = (*OPTIONAL, "/printers_test", "/first_checkpoint_test")
 
 
 @dataclass(frozen=True)
@@ -43,16 +36,26 @@ class Milestone:
     stage: Stage
     first: Stage
     seeds: range
+    checkout: Checkout  # the source of the tests, and of all else that is not the student's
+
+    def fault_kinds(self) -> list[faults.Fault]:
+        return faults.for_stage(self.stage, self.checkout)
+
+    def supplied(self) -> dict[str, str]:
+        """Returns every file that the release contributes to the build of a student's tree."""
+        return self.checkout.tree(self.stage) | {
+            STUB_HEADER: stubbing.stub_header(self.checkout),
+            SOURCE: faults.driver(self.checkout),
+        }
 
     def tests(self) -> list[str]:
         """Returns the paths of the test files. Includes the files of the same modules that contain
         only helpers."""
-        previous = story.load().previous(self.first)
-        before = workspace.tree(previous.name) if previous else {}
+        before, omitted = self.checkout.tree_before(self.first), ungraded(self.checkout)
         test_files = {
             path: text
-            for path, text in workspace.tree(self.stage.name).items()
-            if path.endswith(TEST) and not any(part in path for part in UNGRADED)
+            for path, text in self.checkout.tree(self.stage).items()
+            if path.endswith(TEST) and not any(part in path for part in omitted)
         }
         helpers = {path for path, text in test_files.items() if not testcases.read(path, text)}
         chosen = {path for path, text in test_files.items() if text != before.get(path)} - helpers
@@ -60,11 +63,22 @@ class Milestone:
         return sorted(chosen | {path for path in helpers if room_of(path) in modules})
 
 
-def for_stage(stage: Stage, first: str, seeds: str) -> Milestone:
+def ungraded(checkout: Checkout) -> set[str]:
+    """Returns a release's value of UNGRADED, read from that release's copy of this file."""
+    return {
+        str(node.value)
+        for statement in ast.parse(checkout.text("tools/book/project/milestone.py")).body
+        if ast.unparse(statement).startswith(("OPTIONAL =", "UNGRADED ="))
+        for node in ast.walk(statement)
+        if isinstance(node, ast.Constant)
+    }
+
+
+def for_stage(stage: Stage, first: str, seeds: str, checkout: Checkout = CURRENT) -> Milestone:
     begin = named(first) if first else stage
     if begin.number > stage.number:
         raise Refusal(f"{begin} comes after {stage}", "give --from an earlier stage")
-    return Milestone(stage, begin, _seeds(seeds))
+    return Milestone(stage, begin, _seeds(seeds), checkout)
 
 
 def named(name: str) -> Stage:

@@ -12,7 +12,7 @@ from pathlib import Path
 
 from book.common import process
 from book.grading.sandbox import Limits, Mount, Sandbox
-from book.own.failures import with_error_names
+from book.own.failures import ERRORS, with_error_names
 
 SECONDS = 20  # CPU seconds for one test or seed
 WALL_CLOCK_FACTOR = 4  # the wall-clock limit is this multiple, because a deadlock uses no CPU time
@@ -80,6 +80,8 @@ class Runner:
             command = [*prefix, *env, str(self.programs / program), *arguments]
             done = process.run(command, cwd=scratch, timeout=WALL_CLOCK_FACTOR * self.seconds)
         output = done.output.replace(f"{self.tree}/", "")
+        if (header := self.tree / ERRORS).is_file():
+            output = with_error_names(output, header.read_text(encoding="utf-8"))
         if done.ok and passed.search(output):
             return RunResult("", output, done.seconds)
         killed = _signal(done) in (signal.SIGKILL, signal.SIGXCPU)
@@ -121,7 +123,7 @@ def reworded(failure: str) -> str:
         code = textwrap.shorten(found["code"], WIDTH // 6, placeholder=" …")
         return f"`{code}` is {found['actual']}, but should be {found['expected']}"
 
-    return line(with_error_names(UNEQUAL.sub(unequal, failure.replace(": Failure\n", ": ", 1))))
+    return line(UNEQUAL.sub(unequal, failure.replace(": Failure\n", ": ", 1)))
 
 
 def line(text: str) -> str:

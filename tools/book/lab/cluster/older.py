@@ -1,14 +1,8 @@
 """Builds the programs of earlier releases from the git history, for the compatibility tests."""
 
-import io
-import re
-import subprocess
-import tarfile
 from pathlib import Path
 
-from book.common.paths import BUILD, ROOT
-from book.cpp import programs
-from weave.story import STORY
+from book.cpp import history, programs
 from weave.trees import emit
 
 FIRST = "57a97df4a2e68be85b593a0c85e8dd3ed4b39151"  # the first release; no format versions
@@ -22,14 +16,12 @@ EIGHTH = "4e9d39b17ce75651043091982c64601623915ad7"  # version 1.4.0
 NINTH = "2ee7c9519d6273db34439d8ec47914f671d77726"  # version 1.5.0
 TENTH = "5e089a620db92c8dd9f354cef605e64412e7e489"  # version 1.6.0
 ELEVENTH = "fc0b770007deaec623cf3c7aa77431e0c7ac6a58"  # version 1.7.0
-TWELFTH = "ba1bb8dbe0ba9550189d082971a7ed44da96720c"  # version 1.8.0
+TWELFTH = history.COMMITS["1.8.0"]
 # The releases that have raftetcd and install headers.
 SINCE_SECOND = (
     *(SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH, NINTH, TENTH),
     *(ELEVENTH, TWELFTH),
 )
-# The first two releases list chapters that had no stage yet, which weave.story rejects.
-PLANNED_CHAPTER = re.compile(r"\[\[part\.chapter\]\]\n(?:\w.*\n)*planned = .*")
 
 
 def program(commit: str = FIRST) -> Path | None:
@@ -47,16 +39,9 @@ def unoptimised_program(commit: str, name: str) -> Path | None:
 
 def last_stage_tree(commit: str) -> Path | None:
     """Returns the clean tree of the commit's last stage, or None if this clone lacks the commit."""
-    folder = BUILD / "older" / commit[:8]
-    tree = folder / "tree"
+    if not (source := history.source(commit)):
+        return None
+    tree = source.with_name("tree")
     if not (tree / emit.MARKER).exists():
-        command = ["git", "archive", "--format=tar", commit]
-        done = subprocess.run(command, cwd=ROOT, capture_output=True, check=False)
-        if done.returncode:
-            return None
-        with tarfile.open(fileobj=io.BytesIO(done.stdout)) as archive:
-            archive.extractall(folder / "source")
-        story = folder / "source" / STORY
-        story.write_text(PLANNED_CHAPTER.sub("", story.read_text("utf-8")), "utf-8")
-        emit.emit(None, tree, folder / "source")
+        emit.emit(None, tree, source)
     return tree

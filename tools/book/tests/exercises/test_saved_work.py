@@ -60,7 +60,8 @@ def test_an_essentials_tree_keeps_its_stubs_and_the_functions_that_it_was_given(
     """That release left the ring buffer to the reader, and supplied trySend."""
     workspace.write(practice / "own", workspace.tree("CHANNEL") | SAVED["own"])
     commands.update(folder.read(practice / "own"))
-    assert {path: (practice / "own" / path).read_text() for path in SAVED["own"]} == SAVED["own"]
+    sources = {path: text for path, text in SAVED["own"].items() if path != folder.STATE}
+    assert {path: (practice / "own" / path).read_text() for path in sources} == sources
     commands.advance(folder.read(practice / "own"), force=True)
     own = folder.read(practice / "own")
     assert own.essentials and own.text(RING) == SAVED["own"][RING]

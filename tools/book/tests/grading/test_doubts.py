@@ -14,6 +14,7 @@ from book.exercises import model, solutions
 from book.grading import batch, gradescope, submissions, variant
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.review import Review
+from book.own.checkouts import CURRENT
 from book.project import batch as project_batch
 from book.project import milestone
 from book.tests import formats
@@ -181,12 +182,16 @@ def test_github_shows_no_points_for_a_withheld_exercise(
     assert re.search(f"^::error .*{REQUEST}", capsys.readouterr().out, re.MULTILINE)
 
 
+AT_LOG = {"format": 3, "stage": "LOG", "release": str(CURRENT.release)}
+
+
 @pytest.mark.parametrize(
     "member, problem, is_withheld",
     [
         (("code/base/text.cpp", "int b;"), "twice", True),
         (("code/base/text 2.cpp", ""), "is not a valid name", True),
-        ((".own/state.json", '{"format": 1, "stage": "LOG"}'), "is at stage LOG", False),
+        ((".own/state.json", json.dumps(AT_LOG)), "is at stage LOG", False),
+        ((".own/state.json", '{"format": 1, "stage": "QUORUM"}'), "belongs to release 1.8", True),
     ],
 )
 def test_a_doubtful_tree_is_listed(
@@ -195,6 +200,6 @@ def test_a_doubtful_tree_is_listed(
     zipped(tmp_path / "mia.zip", [("code/base/text.cpp", "int a;"), member])
     (mia,), review = submissions.find(tmp_path), Review()
     with suppress(InvalidSubmission):
-        project_batch._tree(mia, milestone.for_stage(milestone.named("QUORUM"), "", "1"), review)
+        project_batch._tree(mia, milestone.named("QUORUM"), CURRENT.release, review)
     (concern,) = review.concerns
     assert problem in concern.problem and concern.withholds == is_withheld

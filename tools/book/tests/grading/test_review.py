@@ -5,7 +5,6 @@ import json
 import random
 import zipfile
 from dataclasses import dataclass
-from types import SimpleNamespace
 
 import pytest
 
@@ -14,6 +13,7 @@ from book.common.refusal import Refusal
 from book.exercises import model, solutions, workspace
 from book.grading import batch, gradescope, marks, submissions
 from book.grading.review import Review
+from book.own.checkouts import CURRENT
 from book.project import batch as project_batch
 from book.project import milestone
 
@@ -234,7 +234,7 @@ def test_a_project_with_two_different_trees_is_withheld(tmp_path, second, withhe
     put(tmp_path / "Mia_7_assignsubmission_file_" / "w.zip", {"code/base/text.cpp": second})
     put(tmp_path / "Mia_7_assignsubmission_onlinetext_" / "onlinetext.html", "hi")
     (mia,), review = submissions.find(tmp_path), Review()
-    tree = project_batch._tree(mia, SimpleNamespace(stage=milestone.named("QUORUM")), review)
+    tree = project_batch._tree(mia, milestone.named("QUORUM"), CURRENT.release, review)
     assert tree.files == {"code/base/text.cpp": "int a;"}
     assert bool(review.withholding(mia.name)) == withheld
 
@@ -242,10 +242,10 @@ def test_a_project_with_two_different_trees_is_withheld(tmp_path, second, withhe
 def test_adding_a_missing_tree_releases_the_mark(tmp_path):
     put(tmp_path / "mia" / "notes.txt", "")
     (mia,), before, after = submissions.find(tmp_path), Review(), Review()
-    assignment = SimpleNamespace(stage=milestone.named("QUORUM"))
+    assignment = milestone.named("QUORUM"), CURRENT.release
     with pytest.raises(Refusal):
-        project_batch._tree(mia, assignment, before)
+        project_batch._tree(mia, *assignment, before)
     assert "add the student's tree" in before.withholding("mia")[0].remedy
     put(tmp_path / "mia" / "code/base/text.cpp", "int a;")
-    project_batch._tree(mia, assignment, after)
+    project_batch._tree(mia, *assignment, after)
     assert not after.concerns

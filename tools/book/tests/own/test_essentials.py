@@ -64,7 +64,9 @@ def test_at_most_120_functions_remain_and_raft_is_among_them(stubs):
 def test_each_stage_assigns_the_recorded_functions(stubs):
     """Teachers grade these functions, so none may disappear when the code changes."""
     assigned = {f"{stage.name} {stub.name}" for stage, _, stub, _ in stubs}
-    assert assigned == {f"{stage} {name.partition('(')[0]}" for stage, name in essentials.ASSIGNED}
+    assert assigned == {
+        f"{stage} {name.partition('(')[0]}" for stage, name in essentials.assigned()
+    }
     assert len(stubs) == 470  # with overloads, as in every release since 2ee7c951
 
 
@@ -157,7 +159,7 @@ def test_the_option_lasts_through_next_and_update_and_is_listed_in_the_grades(tm
     directory = tmp_path / "tree"
     arguments = ["own", "start", str(directory), "--stage", "REPLICATION", "--essentials"]
     assert CliRunner().invoke(app, arguments).exit_code == 0
-    assert json.loads((directory / folder.STATE).read_text())["format"] == 2
+    assert json.loads((directory / folder.STATE).read_text())["essentials"] is True
     for _ in ("COMMIT", "READY"):
         fill(folder.read(directory))
         commands.advance(folder.read(directory), force=True)
@@ -183,7 +185,7 @@ def test_a_conflict_leads_to_the_section_that_explains_the_change(tmp_path, caps
     assert any(text.startswith("      + send({") for text in conflict)
 
 
-def test_a_tree_of_the_released_book_keeps_its_format_and_all_its_stubs(tmp_path, capsys):
+def test_a_tree_of_the_released_book_keeps_all_its_stubs(tmp_path, capsys):
     path = tmp_path / "tree"
     workspace.write(path, workspace.tree("COMMIT"))
     (path / ".own").mkdir()
@@ -194,7 +196,7 @@ def test_a_tree_of_the_released_book_keeps_its_format_and_all_its_stubs(tmp_path
     assert "what-is-committed.html#step-1-write-the-commit-rule" in capsys.readouterr().out
 
     commands.advance(folder.read(path), force=True)
-    own, released = folder.read(path), (RELEASED / "state.json").read_text()
-    assert (path / folder.STATE).read_text() == released.replace("COMMIT", "READY")
+    own = folder.read(path)
+    assert own.stage.name == "READY" and not own.essentials
     assert own.text(COMMIT) == (RELEASED / "raft_commit.cpp.txt").read_text("utf-8")
     assert len(own.stubs()) == 3 + steps.count(steps.handed_out(own.stage).values()) > 40

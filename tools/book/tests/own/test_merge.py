@@ -103,6 +103,55 @@ def test_overloads_keep_their_bodies_when_an_overload_is_added():
     assert done.text == readers_file().replace("int first(", other + "int first(")
 
 
+OVERLOADS = """Api newApi(Flags flags, Store& store) {
+  const Pool pool = newPool(flags);
+  return routes(pool, store);
+}
+
+Api newApi(Name name, Store& store) {
+  return newApi(Flags{name}, store);
+}
+"""
+FORWARDING = """
+Api newApi(Flags flags, Store& store, bool isClosed) {
+  return isClosed ? closed() : newApi(flags, store);
+}
+"""
+WITH_PARAMETER = OVERLOADS.replace("flags, Store& store)", "flags, Store& store, bool isClosed)")
+
+
+def with_my_line(text: str) -> str:
+    return text.replace("  const Pool", "  mine();\n  const Pool")
+
+
+@pytest.mark.parametrize("before", [OVERLOADS, OVERLOADS + FORWARDING])
+def test_an_overload_whose_parameters_change_keeps_the_readers_body(before):
+    done = merge(before, with_my_line(before), WITH_PARAMETER, BOOK)
+    assert done.text == with_my_line(WITH_PARAMETER) and not done.dropped
+    assert merge(before, done.text, WITH_PARAMETER, BOOK).text == done.text  # a repeated update
+    assert not stubbing.new_names("code/kv/api.cpp", WITH_PARAMETER, before)
+
+
+def test_an_overload_whose_parameters_change_stays_a_stub():
+    stubbed = [
+        stubbing.with_stubs(text, {next(iter(bodies.by_name([text])[0]))}, "API")
+        for text in (OVERLOADS, WITH_PARAMETER)
+    ]
+    assert merge(OVERLOADS, stubbed[0], WITH_PARAMETER, BOOK).text == stubbed[1]
+
+
+def test_an_unrelated_overload_does_not_get_the_body_of_a_removed_one():
+    other = OVERLOADS.partition("\n\n")[2]
+    after = "Api newApi(int port) {\n  return listenAt(port);\n}\n\n" + other
+    done = merge(OVERLOADS, with_my_line(OVERLOADS), after, BOOK)
+    assert done.text == after and done.dropped == ["newApi(Flags flags, Store& store)"]
+
+
+def test_a_removed_function_is_reported_if_the_reader_wrote_it_on_one_line():
+    yours = readers_file("{\n  return 2;\n}", "{ return 1 + 1; }")
+    assert merge(FILE, yours, FILE[: FILE.index("int second")], BOOK).dropped == ["second"]
+
+
 def test_a_declaration_that_both_have_changed_is_a_conflict_with_whole_functions():
     yours = readers_file().replace("int first(int a)", "int first(int a, int b)")
     done = merge(FILE, yours, FILE.replace("int first(int a)", "int first(long a)"), BOOK)

@@ -103,12 +103,21 @@ def test_a_mark_names_a_stub_once_and_the_passages_of_its_failures():
     assert "elections.html#finished-campaign" in lines and "replication.html#step-" in lines
 
 
+def test_an_errors_name_comes_from_the_header_of_the_tree_that_ran():
+    header = "enum class Errc {\n  Compacted = 1,\n  Rejected,  // a comment\n  Stopped,\n};\n"
+    assert failures.with_error_names("raft:3, raft:4", header) == "Errc::Stopped, raft:4"
+    shorter = header.replace("  Rejected,", "")
+    assert failures.with_error_names("raft:2", shorter) == "Errc::Stopped"
+    numbered = shorter.replace("Stopped", "Stopped = 7")
+    assert failures.with_error_names("raft:2, raft:7", numbered) == "raft:2, Errc::Stopped"
+
+
 def test_a_marks_one_line_keeps_both_values_of_long_expressions():
     code = "answerTo(machine, " + "voteRequest(candidate, voter, term), " * 5
     lines = (
         f"a_test.cpp:7: Failure\nExpected equality of these values:\n  {code}\n    Which is: 1\n"
     )
-    reason = running.reworded(f"{lines}  {code}\n    Which is: raft:3\n")
+    reason = running.reworded(f"{lines}  {code}\n    Which is: Errc::ProposalDropped\n")
     assert reason.startswith("a_test.cpp:7: `answerTo(machine,")
     assert reason.endswith("` is 1, but should be Errc::ProposalDropped")
     assert running.reworded(f"{lines}  StateLeader\n").endswith("is 1, but should be StateLeader")

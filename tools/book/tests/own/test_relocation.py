@@ -10,7 +10,7 @@ import pytest
 
 from book.exercises import workspace
 from book.lab.cluster import older
-from book.own import bodies, commands, folder, steps, stubbing
+from book.own import bodies, commands, folder, retirement, stubbing
 from book.own.folder import Folder
 from book.own.merge import merge
 from book.own.relocation import Relocation
@@ -87,7 +87,7 @@ def test_an_untouched_tree_becomes_the_current_stage(own: Folder) -> None:
     commands.update(own)
     book = workspace.tree(STAGE)
     assert own.stage.name == STAGE and not own.conflicts()
-    assert not (own.path / steps.RETIRED).exists()
+    assert not (own.path / retirement.FOLDER).exists()
     assert own.sources().keys() == {p for p in book if p.startswith("code/") and p.endswith("pp")}
     for path, readers_text in own.sources().items():
         assert stubbing.filled(readers_text, book[path]) == book[path], path

@@ -57,7 +57,9 @@ def mirror(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> run_tests.Mirror:
     own.save({PATH: BOOK})
     monkeypatch.setattr(own, "reference", own.book)
     monkeypatch.setattr(cmake, "build", build)
-    monkeypatch.setattr(stubbing, "STUB_HEADER_TEXT", "#define yoursToWrite(...) std::abort()\n")
+    monkeypatch.setattr(
+        stubbing, "stub_header", lambda _: "#define yoursToWrite(...) std::abort()\n"
+    )
     return run_tests.Mirror(own, tmp_path / "mirror")
 
 

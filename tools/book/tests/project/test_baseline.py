@@ -10,6 +10,7 @@ from typer.testing import CliRunner
 from book.cli import app
 from book.common.refusal import Refusal
 from book.own import folder, steps
+from book.own.checkouts import CURRENT
 from book.project import baseline, marking, milestone
 from book.project.marking import Mark
 
@@ -63,7 +64,8 @@ def test_a_class_gets_two_more_columns_from_one_baseline(student, tmp_path, monk
         yield SimpleNamespace(grade=lambda: got)
 
     def table(*words):
-        assert mark("--submissions", handed_in, "--stage", "QUORUM", *words).exit_code == 0
+        words = ("--stage", "QUORUM", "--release", CURRENT.release, *words)
+        assert mark("--submissions", handed_in, *words).exit_code == 0
         return list(csv.reader((out / "QUORUM.csv").read_text("utf-8-sig").splitlines()))
 
     monkeypatch.setattr(marking, "grader", grader)

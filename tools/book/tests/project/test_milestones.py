@@ -159,4 +159,4 @@ def test_a_mistake_in_the_command_gives_a_one_line_error(student, action, words)
 
 def test_the_page_names_every_kind_of_faults():
     page = (ROOT / "docs/teaching/project.rst").read_text(encoding="utf-8")
-    assert all(f"- {name}\n" in page for _, name in faults.FAULT_TEST.findall(faults.DRIVER))
+    assert all(f"- {name}\n" in page for _, name in faults.FAULT_TEST.findall(faults.driver()))

@@ -11,6 +11,7 @@ from typer.testing import CliRunner
 from book.cli import app
 from book.grading import sandbox
 from book.own import steps
+from book.own.checkouts import CURRENT
 from book.project import building, marking, milestone, running
 
 ELECTION = "code/raft/raft_election.cpp"
@@ -68,6 +69,7 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     student("dan", "QUORUM")
     (anna.path.parent / "eve").mkdir()
     arguments = ("--submissions", anna.path.parent, "--stage", "commit", "--seeds", "10..11")
+    arguments += ("--release", CURRENT.release)
 
     assert mark(*arguments)[0] == 0
     out = tmp_path / "handed in-grades"

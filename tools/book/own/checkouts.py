@@ -1,0 +1,108 @@
+"""The book's files at one release, from which a tree gets its code and its tests.
+
+The current release is the book's own folder, and an earlier release comes from the git history.
+Tested by tools/book/tests/own/test_releases.py.
+"""
+
+from dataclasses import dataclass
+from functools import cache
+from pathlib import Path
+
+from book.common.paths import ROOT
+from book.common.refusal import Refusal
+from book.cpp import history
+from book.exercises import releases, workspace
+from book.exercises.releases import Release
+from weave import story
+from weave.story import Stage, Story
+from weave.trees import emit
+
+# The last release whose trees record no release. Its tests also grade all older trees.
+UNRECORDED = Release(1, 8, 0)
+
+
+class MissingHistory(Refusal):
+    """This clone of the book lacks the commit of a release."""
+
+
+@dataclass(frozen=True)
+class Checkout:
+    """Stages are matched by name, so callers always use the stages of the current book."""
+
+    release: Release
+    root: Path
+
+    @property
+    def story(self) -> Story:
+        return _earlier_story(self.root) if self.root != ROOT else story.load()
+
+    def text(self, path: str) -> str:
+        return (self.root / path).read_text(encoding="utf-8")
+
+    def tree(self, stage: Stage) -> dict[str, str]:
+        """Returns the files of a stage by path, without its README."""
+        if self.root == ROOT:
+            return workspace.tree(stage.name)
+        return dict(_earlier_tree(self.root, self._own(stage).name))
+
+    def tree_before(self, stage: Stage) -> dict[str, str]:
+        """Returns the files of the previous stage, or no files for the first stage."""
+        previous = self.story.previous(self._own(stage))
+        return self.tree(previous) if previous else {}
+
+    def stages_after(self, stage: Stage) -> list[Stage]:
+        current = story.load()
+        return [current.stage(each.name) for each in self.story.stages[self._own(stage).number :]]
+
+    def _own(self, stage: Stage) -> Stage:
+        if stage.name not in self.story.names:
+            raise Refusal(f"release {self.release} has no stage {stage}", "name a later release")
+        return self.story.stage(stage.name)
+
+
+CURRENT = Checkout(releases.current(), ROOT)
+
+
+def known() -> list[Release]:
+    """Returns the releases that a tree can use, the oldest first."""
+    return sorted({*map(releases.parse, history.COMMITS), CURRENT.release})
+
+
+def named(text: str) -> Release:
+    """Reads the value of the option --release."""
+    remedy = f"use {' or '.join(map(str, known()))}"
+    try:
+        release = releases.parse(text)
+    except ValueError:
+        raise Refusal(f"{text!r} is not a release", remedy) from None
+    if release > CURRENT.release:
+        raise Refusal(f"this book is release {CURRENT.release}, not {release}", "update the book")
+    if release not in known():
+        note = f"; the tests of {UNRECORDED} also grade older trees" * (release < UNRECORDED)
+        raise Refusal(f"the book keeps no tests of release {release}", remedy + note)
+    return release
+
+
+def of(release: Release) -> Checkout:
+    """`release` must be one of `known()`."""
+    if release == CURRENT.release:
+        return CURRENT
+    commit = history.COMMITS[str(release)]
+    if not (root := history.source(commit)):
+        raise MissingHistory(
+            f"this copy of the book lacks the history of release {release} (commit {commit[:8]})",
+            "run git fetch --unshallow in the book's folder, or clone the book with git",
+        )
+    return Checkout(release, root)
+
+
+@cache
+def _earlier_story(root: Path) -> Story:
+    return story.load(root)
+
+
+@cache
+def _earlier_tree(root: Path, stage: str) -> dict[str, str]:
+    files = emit.tree(stage, _earlier_story(root))
+    del files["README.md"]
+    return files
