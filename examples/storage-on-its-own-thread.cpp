@@ -489,6 +489,28 @@ TEST_F(Example, LateReport) {
             {.arrows = {{.from = 9, .to = 9, .text = "arrives", .rows = {2, 1}}}});
 }
 
+TEST_F(Example, NewTerm) {
+  start({1, 2, 3}, 1);
+  node1().isSlow = true;
+  node1().delaysReports = true;
+  cluster.propose(1, "blue");
+  cluster.write(1);
+  say("node 1 queues the write of entry ", node1().appends.at(0).entries.at(0).index);
+  cluster.local(3, MsgHup);
+  cluster.deliver(3, 1);
+  say("node 1 receives MsgVote, and enters term ", cluster[1].term());
+  while (!node1().appends.empty()) {
+    node1().reports.clear();
+    node1().finishWrite();
+    say("write ", node1().finishedWrites, " ends; ",
+        node1().reports.empty() ? "no report" : "report of " + deliverReport(0));
+  }
+  const bool isReleased = log().unstable().offset() == 13;
+  say("disk ends at ", diskOf(1).lastIndex(), "; entry 12 ",
+      isReleased ? "is released" : "is still unstable");
+  EXPECT_TRUE(isReleased) << "A written entry must be released.";
+}
+
 TEST_F(Example, Whole) {
   say("node 1 campaigns");
   campaign();
