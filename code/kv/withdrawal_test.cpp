@@ -12,6 +12,7 @@
 #include "csp/eventually_test.hpp"
 #include "fs/memory_disk.hpp"
 #include "kv/api.hpp"
+#include "raftnet/batcher.hpp"
 #include "raftnet/sockets.hpp"
 
 namespace kv {

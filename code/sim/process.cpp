@@ -38,7 +38,7 @@ Process::Process(raft::NodeId id, server::Limits limits, bool hasFile)
 }
 
 void Process::begin(const std::vector<raft::NodeId>& voters, raft::Index index) {
-  Memory first(id_, {}, hasFile_);
+  Memory first(hasFile_);
   raftpb::Snapshot snapshot{.metadata = {.index = index, .term = 1}};
   for (const raft::NodeId id : voters) {
     const std::string info = toJson(infoOf(id));
