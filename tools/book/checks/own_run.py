@@ -14,6 +14,7 @@ from book.cluster import members
 from book.cluster.members import Member
 from book.common import local_http, polling, process
 from book.common.refusal import Refusal
+from book.cpp import history
 from book.lab.cluster import older
 from book.own import bodies, cluster, confined, driver, folder, run_tests, steps, stubbing
 from book.own.folder import Folder
@@ -90,9 +91,8 @@ def _at_stage(stage: Stage) -> Outcome:
 
 
 def _released(commit: str, stage: str) -> Outcome:
-    if not (tree := older.last_stage_tree(commit)):
+    if not (source := history.source(commit)):
         return Outcome(skipped=f"this clone lacks commit {commit[:8]}")
-    source = tree.with_name("source")
     with tempfile.TemporaryDirectory(prefix="book-") as scratch:
         done = process.run([sys.executable, "-c", START_TREE, scratch, stage], cwd=source)
         if not done.ok:

@@ -24,7 +24,7 @@ def moves(stage: str, root: Path = ROOT) -> dict[str, str]:
     """Returns the new path of each file that has left its old path, for the files of `stage` in the
     book at `root`."""
     files = set(story.load(root).files_alive(stage)) if stage else set()
-    paths = moved.load(root / moved.TABLE.relative_to(ROOT)).paths
+    paths = moved.load(root / "tools" / "package" / moved.TABLE.name).paths
     return {a: b for a, b in paths.items() if a not in files and b in files}
 
 

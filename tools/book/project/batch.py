@@ -137,6 +137,8 @@ def _result(
         with marking.grader(assignment, student_tree, tree, box, step) as grader:
             got = grader.grade()
     except (handed_in.OtherRelease, MissingHistory) as error:
+        if not to_review.withholding(submission.name):
+            to_review.add(Concern(submission.name, error.message, error.remedy))
         return Result([], f"{error}\n")
     except InvalidSubmission as error:
         return Result(["0", "0", "0", str(POINTS), "", "", str(error)], f"{error}\n")

@@ -3,7 +3,6 @@ are ignored."""
 
 import re
 import tempfile
-from contextlib import suppress
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
@@ -15,7 +14,7 @@ from book.exercises.releases import Release
 from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.own import checkouts, folder, stubbing
-from book.own.checkouts import Checkout, MissingHistory
+from book.own.checkouts import Checkout
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
@@ -141,11 +140,7 @@ def _closest_release(files: dict[str, str], stage: Stage, expected: Release) -> 
         tree = checkout.tree(stage) if stage.name in checkout.story.names else {}
         return len(files.items() & tree.items())
 
-    counts = {expected: shared(expected)}
-    for release in checkouts.known():
-        with suppress(MissingHistory):
-            counts[release] = shared(release)
-    return max(counts, key=counts.__getitem__)
+    return max([expected, *checkouts.known()], key=shared)
 
 
 def _sources(root: Path) -> dict[str, str]:

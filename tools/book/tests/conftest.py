@@ -4,7 +4,18 @@ import signal
 
 import pytest
 
+from book.own.checkouts import MissingHistory
+
 TERMINATION_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT)
+
+
+@pytest.hookimpl(wrapper=True)
+def pytest_runtest_call():
+    """Skips a test that needs an earlier release in a shallow clone."""
+    try:
+        return (yield)
+    except MissingHistory as missing:
+        pytest.skip(missing.message)
 
 
 @pytest.fixture(autouse=True)

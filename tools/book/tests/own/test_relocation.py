@@ -104,10 +104,7 @@ def test_a_tree_with_the_books_code_gets_the_current_code_and_no_stubs_for_it(ow
     current, path = workspace.tree(STAGE), "code/rafttest/env_members.cpp"
     assert text(own, path) == current[path]
     path = "code/raftnet/sockets.cpp"
-    ours, books = bodies.by_name([text(own, path), current[path]])
-    added_since = {"raftnet::unixSocket", "raftnet::isWildcard", "raftnet::isListenerFor"}
-    assert {name for name in books if ours[name].body != books[name].body} == added_since
-    assert all("yoursToWrite" in ours[name].body for name in added_since)
+    assert "isWildcard" in current[path] and text(own, path) == current[path]
     assert "yoursToWrite" not in body(own, "code/raftnet/certificates.cpp", LOAD)
 
 

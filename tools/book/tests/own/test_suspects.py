@@ -55,7 +55,6 @@ def mirror(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> run_tests.Mirror:
 
     own = Folder(tmp_path / "own", story.load().stage("TRANSFER"))
     own.save({PATH: BOOK})
-    monkeypatch.setattr(own, "reference", own.book)
     monkeypatch.setattr(cmake, "build", build)
     monkeypatch.setattr(
         stubbing, "stub_header", lambda _: "#define yoursToWrite(...) std::abort()\n"

@@ -9,6 +9,7 @@ from typer.testing import CliRunner
 
 from book.cli import app
 from book.common.refusal import Refusal
+from book.cpp import history
 from book.own import folder, steps
 from book.own.checkouts import CURRENT
 from book.project import baseline, marking, milestone
@@ -69,6 +70,7 @@ def test_a_class_gets_two_more_columns_from_one_baseline(student, tmp_path, monk
         return list(csv.reader((out / "QUORUM.csv").read_text("utf-8-sig").splitlines()))
 
     monkeypatch.setattr(marking, "grader", grader)
+    monkeypatch.setattr(history, "COMMITS", {})  # so that Dan's tree needs no git history
     anna, out = student("anna", "QUORUM"), tmp_path / "handed in-grades"
     handed_in = anna.path.parent
     steps.begin(handed_in / "ben", anna.stage, only_essentials=True)

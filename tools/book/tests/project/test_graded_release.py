@@ -148,4 +148,5 @@ def test_without_the_history_the_marks_are_withheld(handed_in, graded, monkeypat
     assert {row["submission"] for row in review if "--unshallow" in row["what to do"]} == {*points}
     with pytest.raises(Refusal, match="--unshallow"):
         mark(handed_in / "old")
-    assert mark_class(handed_in, "--release", NOW)[0]["new"] == "100"
+    points, _ = mark_class(handed_in, "--release", NOW)
+    assert points == {"new": "100", "new-bare": "", "old": "", "old-bare": ""}
