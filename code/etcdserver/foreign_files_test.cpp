@@ -1,5 +1,5 @@
 // A member must not count, rename or delete files whose names only resemble its own.
-// The tests cover every module that lists a data directory; `./book own mark` omits them.
+// The tests cover every module that lists a data directory.
 #include <gtest/gtest.h>
 
 #include <algorithm>
