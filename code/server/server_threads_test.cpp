@@ -199,8 +199,8 @@ TEST_F(ServerThreads, TransferHoldsBackProposalsButNoOtherMessages) {
   client.join();
 }
 
-// The member leads, follows, and sees further elections. They are repeated because the
-// proposer starts to wait at an unknown time.
+// The member follows, leads, and follows again. The first elections are repeated, because
+// the proposer starts to wait at an unknown time.
 TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
   options_.limits.maxUncommittedBytes = 4;
   prepare({1, 2});
@@ -210,11 +210,8 @@ TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
   const auto propose = [&](const std::string& entry) {
     errors[entry] = proposeAndWait({}, *server_, waits, 5, entry).error();
   };
-  electWithTheVoteOf(2);
-  ASSERT_FALSE(server_->propose({}, "milk"));
-  propose("eggs");  // exceeds the limit
-  raft::Term term = 2;
-  raft::Index last = kSnapshotIndex + 2;
+  raft::Term term = 1;
+  raft::Index last = kSnapshotIndex;
   const auto commitInNextTerm = [&](base::Bytes data) {
     receive({.type = MessageType::MsgApp,
              .from = 2,
@@ -238,8 +235,16 @@ TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
   }));
   for (const raftpb::Entry& entry : delayed) commitInNextTerm(entry.data);
   EXPECT_TRUE(eventually([&] { return lines_.text().contains("tea"); }));
-  server_->stop();
+  if (!hasReturned) server_->stop();
   client.join();
+
+  receive({.type = MessageType::MsgTimeoutNow, .from = 2, .term = term});
+  receive({.type = MessageType::MsgVoteResp, .from = 2, .term = ++term});
+  EXPECT_FALSE(server_->propose({}, "milk"));
+  propose("eggs");  // exceeds the limit
+  last += 2;        // the empty entry and milk
+  commitInNextTerm("bread");
+  EXPECT_TRUE(eventually([&] { return lines_.text().contains("milk bread"); }));
   for (const auto& [entry, error] : errors) {
     EXPECT_EQ(error == base::Errc::ProposalDropped, !lines_.text().contains(entry))
         << entry << ": " << error.message();
