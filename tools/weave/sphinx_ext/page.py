@@ -43,8 +43,6 @@ class ChapterDirective(base.WeaveDirective):
     required_arguments = 1
     option_spec = {
         "promise": directives.unchanged,
-        "read": directives.positive_int,  # ignored, like "build": both times are computed
-        "build": directives.positive_int,
         "needs": directives.unchanged,
         "terms": directives.unchanged,
     }
