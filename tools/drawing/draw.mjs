@@ -6,8 +6,8 @@
 // ID and description, and may pass placeholders for them.
 //
 //   {what: "scene", name, text, ident, description}   a trace, as its program printed it
-//       {title, widths, heights, threads, cluster, opening, sentences, transcript, wide, narrow,
-//       animation} or {complaint}
+//       {title, width, heights, threads, cluster, opening, sentences, transcript, wide, narrow}
+//       or {complaint}
 //   {what: "figure", name, text, description}         a recording, as its program printed it
 //       {wide, narrow, sentence, controls} of its initial state, or {complaint}
 //   {what: "rows", picture, description}              cells or lanes: {wide, narrow} or {complaint}
@@ -17,7 +17,6 @@
 //   {what: "rooms", ident, description, states}       {html}
 import { createInterface } from "node:readline";
 import { speak } from "./language.js";
-import { animation } from "./animation.js";
 import { initialView } from "./figures.js";
 import { Layout } from "./layout.js";
 import { NARROW, WIDE, svg } from "./picture.js";
@@ -56,7 +55,7 @@ function scene(trace, { ident, description }) {
   const [wide, narrow] = [WIDE, NARROW].map((width) => svg(trace, width, ident, description));
   return {
     title: translateText(trace.title),
-    widths: { wide: new Layout(trace.lanes, WIDE).width, narrow: NARROW },
+    width: new Layout(trace.lanes, WIDE).width,
     heights: { wide: heightOf(wide), narrow: heightOf(narrow) },
     threads: trace.channels.length > 0,
     cluster: isCluster(trace),
@@ -65,7 +64,6 @@ function scene(trace, { ident, description }) {
     transcript: transcript(trace),
     wide,
     narrow,
-    animation: animation(trace, ident),
   };
 }
 

@@ -179,20 +179,11 @@ function arrowWords(picture, start, end, event) {
 }
 
 function arrow(picture, start, end, y) {
-  const token = el("circle", "", {
-    cx: start,
-    cy: y,
-    r: 4.5,
-    class: "token",
-    style: `--dx:${num(end - start)}px`,
+  return el("path", "", {
+    d: `M${num(start)} ${num(y)}H${num(end)}`,
+    class: "arrow",
+    "marker-end": `url(#${picture.uid}-go)`,
   });
-  return (
-    el("path", "", {
-      d: `M${num(start)} ${num(y)}H${num(end)}`,
-      class: "arrow",
-      "marker-end": `url(#${picture.uid}-go)`,
-    }) + token
-  );
 }
 
 // Buffers

@@ -34,8 +34,8 @@ class Painter:
     def _paint(self, svg: Element) -> None:
         import cssselect2
 
-        for moving in tree.select(svg, ".hit", ".token"):
-            moving.drop_tree()
+        for target in tree.select(svg, ".hit"):
+            target.drop_tree()
         known = self.values | dict(re.findall(r"--([\w-]+):([^;]+)", svg.get("style", "")))
         for shape in cssselect2.ElementWrapper.from_xml_root(svg).iter_subtree():
             for *_, declared in self.rules.match(shape):

@@ -34,7 +34,7 @@ class Scene:
     if it shows only a Raft cluster. The first `opening` events describe the initial state."""
 
     title: str
-    widths: dict[str, Any]
+    width: float  # of the wide layout
     heights: dict[str, float]
     threads: bool
     cluster: bool
@@ -43,18 +43,11 @@ class Scene:
     transcript: str
     wide: str
     narrow: str
-    animation: str
 
     def view(self, ident: str, description: str) -> str:
         """Returns the wide and the narrow layout. The style sheet shows one of them."""
         return fill_placeholders(self.wide, f"{ident}w", description) + fill_placeholders(
             self.narrow, f"{ident}n", description
-        )
-
-    def small(self, ident: str, description: str) -> tuple[str, str]:
-        """Returns the narrow layout and the CSS that animates it."""
-        return fill_placeholders(self.narrow, f"{ident}n", description), fill_placeholders(
-            self.animation, ident
         )
 
     def standalone(self) -> str:
@@ -70,7 +63,7 @@ class Scene:
         )
 
 
-def fill_placeholders(drawn: str, ident: str, description: str = "") -> str:
+def fill_placeholders(drawn: str, ident: str, description: str) -> str:
     return drawn.replace(IDENT, ident).replace(DESCRIPTION, escape(description))
 
 

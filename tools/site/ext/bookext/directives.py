@@ -149,7 +149,6 @@ class Scene(Boxed):
         "question": directives.unchanged_required,
         "until": directives.unchanged_required,
         "caption": directives.unchanged_required,
-        "live": directives.flag,
         "open": directives.flag,
         "plain": directives.flag,
     }
@@ -166,14 +165,8 @@ class Scene(Boxed):
         except pictures.PictureError as error:
             raise self.error(str(error)) from None
         ident = self.serial(f"scene-{name}")
-        live = "live" in self.options
         self.options["alt"] = text(self.options["alt"], f"scene {name}, for those who can't see it")
-        figure = make(
-            "figure",
-            class_="scene" + (" live" if live else ""),
-            id=ident,
-            style=f"--w:{scene.widths['narrow' if live else 'wide']}px",
-        )
+        figure = make("figure", class_="scene", id=ident, style=f"--w:{scene.width}px")
         figure["scene"], figure["alt"] = name, self.options["alt"]  # for the slides
         figure["asks_about_all"] = self.options.get("until") == "all"
         if "question" in self.options:
@@ -186,7 +179,7 @@ class Scene(Boxed):
                 ),
                 class_="scene-question",
             )
-        figure += raw(self.live(scene, ident) if live else self.played(scene, ident))
+        figure += raw(self.played(scene, ident))
         figure += self.caption(scene)
         if self.content:
             figure += make(
@@ -233,17 +226,6 @@ class Scene(Boxed):
             is_open="open" in self.options,
             before=("plain " if "plain" in self.options else "") + before.attributes(scene, shown),
         )
-
-    def live(self, scene, ident):
-        """The picture that plays by itself, with a button that halts it."""
-        narrow, style = scene.small(ident, self.options["alt"])
-        pause = (
-            f'<input type="checkbox" class="pause-box" id="{ident}-pause" '
-            f'aria-label="{_("Pause the picture")}"><label class="pause" for="{ident}-pause">'
-            f'<span class="when-moving">{_("Pause")}</span>'
-            f'<span class="when-still">{_("Play")}</span></label>'
-        )
-        return f'<style>{style}</style>{pause}<div class="scene-view">{narrow}</div>'
 
 
 class Picture(Boxed):

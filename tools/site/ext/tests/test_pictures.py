@@ -292,9 +292,7 @@ def test_a_page_puts_its_own_name_and_words_into_a_picture():
         and 'id="scene-9n-t"' in view
         and view.count("what &lt;it&gt; &quot;shows&quot;</desc>") == 2
     )
-    narrow, style = MEETING.small("scene-9", "d")
-    assert "@keyframes scene-9-1{" in style and "st-narrow" in narrow
-    assert not re.search("[\ue000-\uf8ff]", view + narrow + style)
+    assert not re.search("[\ue000-\uf8ff]", view)
     assert (
         "prefers-color-scheme" in MEETING.standalone()
         and ET.fromstring(MEETING.standalone()) is not None
