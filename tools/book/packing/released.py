@@ -35,12 +35,7 @@ class Release:
         configured = tree.with_name("configured")
         if not (configured / "build.ninja").exists():
             _configure(self.source, configured, "-DBUILD_TESTING=OFF")
-        self.include = configured / "include"
-        # The same headers, without the forwarding headers and aliases that the release generated.
-        self.code = tree.with_name("headers")
-        for header in released_program.headers(self.include):
-            if (own := configured / "clean" / header).exists():
-                write_if_changed(self.code / header, own.read_text(encoding="utf-8"))
+        self.code = configured / "include"
 
 
 def install() -> None:
