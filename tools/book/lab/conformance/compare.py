@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import difflib
 import re
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 
 from book.lab.conformance.players import DIED, Lines, Player, Transcript
@@ -127,10 +127,3 @@ def _plainer(lines: Lines) -> list[Lines]:
         for words in [line.split(" ")]
         for at in range(1, len(words))
     ]
-
-
-def summary(found: Iterable[Difference | None]) -> tuple[int, int]:
-    """How many are the same, how many differ."""
-    all_of_them = list(found)
-    wrong = sum(d is not None for d in all_of_them)
-    return len(all_of_them) - wrong, wrong
