@@ -216,7 +216,7 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
     if (!isRead && request.method != "PUT" && request.method != "DELETE") {
       return call.answer(raftnet::notFound());
     }
-    if (!isRead && isDataDeleted()) {
+    if (!isRead && isDataDeleted && isDataDeleted()) {
       return call.answer(raftnet::textResponse(507, raftdaemon::kDataDeleted));
     }
     if (auto refusal = quotaError(call, flags, store)) return call.answer(*refusal);

@@ -23,10 +23,10 @@
 namespace kv {
 
 /// Returns the handler for all routes of raftkv. `server` and `store` must outlive it. It
-/// rejects all writes of keys while `isDataDeleted` returns true.
-raftnet::HttpServer::Handle newApi(
-    const raftdaemon::Flags& flags, server::Server& server, Store& store,
-    std::function<bool()> isDataDeleted = [] { return false; });
+/// rejects all writes of keys while `isDataDeleted`, if given, returns true.
+raftnet::HttpServer::Handle newApi(const raftdaemon::Flags& flags, server::Server& server,
+                                   Store& store,
+                                   std::function<bool()> isDataDeleted = {});
 raftnet::HttpServer::Handle newApi(const std::string& name, server::Server& server,
                                    Store& store);
 

@@ -104,10 +104,11 @@ AuthService::Queue::Queue(AuthService& owner, const raftnet::BatchOptions& optio
       }) {}
 
 void AuthService::freeDepartedCalls() {
-  const auto isDeparted = [this](const Waiting& each) {
-    return hasLeft(*each.call, service_.server);
-  };
   for (Queue* queue : {&entries_, &statuses_, &logins_, &newPasswords_}) {
+    const auto isDeparted = [&](const Waiting& each) {
+      const bool isRead = queue == &statuses_;
+      return isRead ? each.call->isOver() : hasLeft(*each.call, service_.server);
+    };
     const std::vector<Waiting> departed = queue->calls.extract(isDeparted);
     queue->length -= departed.size();
   }
