@@ -87,8 +87,10 @@ def _declarations(text: str, is_header: bool) -> Iterator[tuple[str, Declaration
             above = reversed(lines[: blocks.tokens[block.head].line - 1])
             comment = list(takewhile(lambda line: line.lstrip().startswith("//"), above))
             words = " ".join(line.strip().lstrip("/") for line in reversed(comment)).split()
+            end = _end_of_signature(blocks, block)
+            words += lines[blocks.tokens[end].line - 1].partition("///<")[2].split()
             # After an attribute, `head` is the index of its last bracket.
-            signature = between(block.head, _end_of_signature(blocks, block)).removeprefix("] ")
+            signature = between(block.head, end).removeprefix("] ")
             yield f"{scope.qualified}::{name}", Declaration(signature, " ".join(words))
 
 

@@ -13,7 +13,7 @@ from book.exercises import migration
 from book.exercises.releases import Release
 from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
-from book.own import checkouts, folder, stubbing
+from book.own import checkouts, folder, layout, stubbing
 from book.own.checkouts import Checkout
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
@@ -138,7 +138,8 @@ def _closest_release(files: dict[str, str], stage: Stage, expected: Release) -> 
     def shared(release: Release) -> int:
         checkout = checkouts.of(release)
         tree = checkout.tree(stage) if stage.name in checkout.story.names else {}
-        return len(files.items() & tree.items())
+        paths = files.keys() & tree.keys()
+        return sum(layout.equal_ignoring_whitespace(files[path], tree[path]) for path in paths)
 
     return max([expected, *checkouts.known()], key=shared)
 

@@ -19,7 +19,7 @@ class Store {
   /// Returns the key's value.
   Value get(Key key) const;
   Value get(int index) const;
-  bool operator==(const Store& other) const;
+  bool operator==(const Store& other) const;  ///< Compares the keys.
 
  private:
   std::function<void(int)> onPut_;
@@ -58,6 +58,7 @@ def changes(old, new):
     [
         ("Returns Dropped", "Returns Timeout", "contract kv::submit"),
         ("the key's value", "a copy", "contract kv::Store::get"),
+        ("Compares the keys", "Compares all", "contract kv::Store::operator=="),
         ("first word", "last word", "contract kv::keyOf"),
         ("tries = 1", "tries = 2", "signature kv::submit"),
         ("Key keyOf", "Name keyOf", "signature kv::keyOf"),

@@ -2,7 +2,6 @@
 
 import csv
 import json
-import shutil
 import subprocess
 import sys
 from contextlib import contextmanager
@@ -60,13 +59,14 @@ def graded(monkeypatch):
 
 @pytest.fixture
 def handed_in(earlier, tmp_path):
-    """A class with a tree of each release, and a copy of each that lacks .own/."""
+    """A class with a tree of each release, and a reformatted copy of each that lacks .own/."""
     for name, checkout in (("new", CURRENT), ("old", earlier)):
         own = folder.Folder(
             tmp_path / "in" / name, milestone.named("LOG"), release=checkout.release
         )
         workspace.write(own.path, checkout.tree(own.stage))
-        shutil.copytree(own.path, own.path.with_name(f"{name}-bare"))
+        reformatted = {path: text + "\n" for path, text in checkout.tree(own.stage).items()}
+        workspace.write(own.path.with_name(f"{name}-bare"), reformatted)
         own.save()
     return tmp_path / "in"
 
