@@ -55,8 +55,7 @@ READS: list[tuple[str, Json]] = [
 def verify_first_release(old: Path, new: Path) -> list[str]:
     """Runs the rolling update on the first raftkv, which cannot read the current data format.
     Returns the violations."""
-    cluster = partial(_FirstReleaseCluster, old, new, _FirstReleaseConnection)
-    return _run(cluster, _Cluster.update_one_by_one)
+    return _run(partial(_FirstReleaseCluster, old, new, KvConnection), _Cluster.update_one_by_one)
 
 
 def verify_release(old: Path, new: Path, opener: Opener, has_same_format: bool) -> list[str]:
@@ -402,15 +401,6 @@ def _state_hash(member: Member) -> tuple[int, str] | None:
 
 def _file_digests(folder: Path) -> dict[str, str]:
     return {file.name: digest(file.read_bytes()) for file in folder.iterdir()}
-
-
-class _FirstReleaseConnection(KvConnection):
-    """Before release 1.9.0, raftkv also reported a write with an unknown outcome as dropped."""
-
-    def send_request(self, key: str, value: str | None) -> Reply | None:
-        reply = super().send_request(key, value)
-        self.was_dropped = False
-        return reply
 
 
 class _UserConnection(KvConnection):
