@@ -10,14 +10,14 @@ from book.common import process
 from book.common.paths import BUILD, ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
-from book.lab.cluster import older
 from book.packing import install_tests, released_program
 from book.packing.released_program import Use
 from weave import moved
 from weave.cpp import lexer
 from weave.files import write_if_changed
 
-BASELINE = older.TWELFTH
+# The last commit that removed a declaration of an installed header: see docs/changes.rst.
+BASELINE = "6c7f09a9596f4b39dbbd931c035cb238ba5c830e"
 FOLDER = BUILD / "test" / "released-api"
 PREFIX = FOLDER / "installed"
 INSTALLED_HEADERS = PREFIX / "include" / "raft-step-by-step"
