@@ -20,7 +20,8 @@ UNEDITED_STUB = re.compile(rf"\s*(?:(?={OPENING})(?://[^\n]*\n\s*)+)?{CALL.patte
 
 def stub_header(checkout: Checkout) -> str:
     """Returns the text of STUB_HEADER."""
-    return "\n".join(checkout.text(f"tools/book/own/{name}.hpp") for name in ("yours", "printers"))
+    names = ("yours.hpp", "printers.hpp")
+    return "\n".join(checkout.text(f"tools/book/own/{name}") for name in names)
 
 
 def is_to_write(path: str) -> bool:
