@@ -17,6 +17,7 @@ from book.grading import archives, downloads, submissions, variant
 from book.grading.handed_in import GIVEN, MAX_FILE_BYTES, is_junk_file
 from book.grading.invalid_submission import InvalidSubmission
 from book.grading.submissions import Submission
+from book.own import bodies
 
 GENERATED = ("build", "pages", "node_modules", GIVEN)  # folders that hold no student's work
 OTHER_ARCHIVES = (".rar", ".7z", ".gz", ".bz2", ".xz", ".zst", ".zipx")
@@ -148,7 +149,7 @@ class Work:
         return [
             path
             for path, starter in workspace.starter(exercise).items()
-            if not any(_is_written(texts[path], path, starter) for texts in answers)
+            if not any(_is_written(exercise, texts[path], path, starter) for texts in answers)
         ]
 
 
@@ -233,17 +234,32 @@ def _answers(exercise: Exercise, copy: Copy) -> dict[str, str | None]:
 def is_edited(exercise: Exercise, files: Mapping[str, str | None]) -> bool:
     """Whether the student has edited any file of the starter."""
     starter = workspace.starter(exercise)
-    return any(_is_written(files[path], path, text) for path, text in starter.items())
+    return any(_is_written(exercise, files[path], path, text) for path, text in starter.items())
 
 
-def _is_written(text: str | None, path: str, starter: str) -> bool:
+def _is_written(exercise: Exercise, text: str | None, path: str, starter: str) -> bool:
     """Whether the student has edited `text`. Comments and white space are ignored, because they
     differ between the starters of different releases, and between editors."""
     if text is None or not text.strip():
         return False
     if path.endswith(".txt"):
         return REMARK.sub("", text).split() != REMARK.sub("", starter).split()
-    return not migration.same_code(text, starter)
+    if migration.same_code(text, starter):
+        return False
+    return not (exercise.holes or exercise.bugs) or not _keeps_tasks(exercise, text, path, starter)
+
+
+def _keeps_tasks(exercise: Exercise, text: str, path: str, starter: str) -> bool:
+    """Whether `text` still has every function of the starter that has a hole or a bug. The file's
+    other functions may differ between the starters of different releases."""
+    try:
+        book, given, yours = bodies.by_name([workspace.tree(exercise.stage)[path], starter, text])
+    except ValueError:
+        return False
+    tasks = [name for name in given if name not in book or given[name].body != book[name].body]
+    return bool(tasks) and all(
+        name in yours and migration.same_code(yours[name].body, given[name].body) for name in tasks
+    )
 
 
 def text_of(path: Path) -> str | None:

@@ -125,6 +125,17 @@ def test_an_old_starter_beside_an_old_answer_is_not_a_second_answer(tmp_path):
         assert not unread.suspects(work, [FILL], [FILL])
 
 
+@pytest.mark.parametrize("name", [FILL.id, "what-is-committed/counted-too-early"])
+def test_a_starter_is_unedited_even_if_another_release_had_other_functions(name):
+    exercise = model.load(model.EXERCISES / name)
+    starter = workspace.starter(exercise)
+    path = next(path for path in starter if path.endswith(".cpp"))
+    other = starter[path] + "int ofAnotherRelease() { return 1; }\n"
+    assert not copies.is_edited(exercise, starter | {path: other})
+    assert copies.is_edited(exercise, starter | {path: workspace.tree(exercise.stage)[path]})
+    assert copies.is_edited(exercise, starter | {path: other + "{"})
+
+
 def test_a_teachers_hidden_tests_may_use_the_old_paths(tmp_path):
     mutant = (
         '[[mutant]]\nname = "m"\nfile = "code/etcdserver/checks.cpp"\nfind = "a"\nreplace = ""\n'
