@@ -136,7 +136,7 @@ class Work:
         for copy in found:
             if is_edited(exercise, texts := _answers(exercise, copy)):
                 versions.setdefault(tuple(texts.values()), copy)
-        edited = list(versions.values())
+        edited = list(versions.values()) or _repaired_elsewhere(exercise, found)
         return [copy for copy in edited if not _is_practice(exercise, copy)] or edited or found[:1]
 
     def answer_files(self, exercise: Exercise) -> list[Path]:
@@ -247,6 +247,19 @@ def _is_written(exercise: Exercise, text: str | None, path: str, starter: str) -
     if migration.same_code(text, starter):
         return False
     return not (exercise.holes or exercise.bugs) or not _keeps_tasks(exercise, text, path, starter)
+
+
+def _repaired_elsewhere(exercise: Exercise, found: list[Copy]) -> list[Copy]:
+    """Returns the different copies whose code is not today's starter. A student may have repaired
+    a planted bug in another function than the one that has it."""
+    starter = workspace.starter(exercise)
+    versions: dict[tuple[str, ...], Copy] = {}
+    for copy in found:
+        texts = _answers(exercise, copy)
+        code = {bug.file: texts[bug.file] or starter[bug.file] for bug in exercise.bugs}
+        if not all(migration.same_code(text, starter[path]) for path, text in code.items()):
+            versions.setdefault(tuple(code.values()), copy)
+    return list(versions.values())
 
 
 def _keeps_tasks(exercise: Exercise, text: str, path: str, starter: str) -> bool:

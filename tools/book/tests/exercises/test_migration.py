@@ -136,6 +136,17 @@ def test_a_starter_is_unedited_even_if_another_release_had_other_functions(name)
     assert copies.is_edited(exercise, starter | {path: other + "{"})
 
 
+def test_a_repair_in_another_function_is_graded_instead_of_the_starter(tmp_path):
+    hunt = model.load(model.EXERCISES / "what-is-committed/counted-too-early")
+    starter, source = workspace.starter(hunt), hunt.bugs[0].file
+    repaired = starter | {source: starter[source] + "int repair() { return 1; }\n"}
+    workspace.write(tmp_path / "handout" / hunt.id, starter)
+    zipped(tmp_path / "work.zip", {f"{hunt.id}/{path}": text for path, text in repaired.items()})
+    with copies.opened(Submission("anna", tmp_path)) as work:
+        (copy,) = work.copies(hunt)
+        assert submissions.files(hunt, copy.practice)[source] == repaired[source]
+
+
 def test_a_teachers_hidden_tests_may_use_the_old_paths(tmp_path):
     mutant = (
         '[[mutant]]\nname = "m"\nfile = "code/etcdserver/checks.cpp"\nfind = "a"\nreplace = ""\n'
