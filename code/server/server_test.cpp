@@ -275,7 +275,7 @@ TEST(Member, SnapshotListsNoMemberAddedAfterItsIndex) {
     }
     return node->applyConfChange(change);
   };
-  while (member.applied() < leaders.metadata.index) {
+  while (member.handedOver() < leaders.metadata.index) {
     const raft::ReadyPtr rd = *node->ready().recv();
     ASSERT_FALSE(member.write(*rd));
     ASSERT_FALSE(member.apply(*rd, applyConfChange));
@@ -670,11 +670,11 @@ TEST_F(ServerCalls, ReportsTheFormatOfItsLogToItsPeers) {
 TEST_F(ServerCalls, OnlyALearnerLogsTheCommandThatPromotesIt) {
   prepare({1, 2}, {3});
   start();
-  askForAVote(*server_);
+  logPromotionCommand(*server_);
   EXPECT_FALSE(hasLogged("member promote"));
   prepare({2}, {1});
   start();
-  askForAVote(*server_);
+  logPromotionCommand(*server_);
   EXPECT_TRUE(hasLogged("run: etcdctl member promote 1\n"));
 }
 

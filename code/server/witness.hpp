@@ -47,10 +47,6 @@ class Witness final : public Application {
 
 /// If this member is a learner, logs the command that promotes it to a voter.
 void logPromotionCommand(const Server& server);
-/// The former name. The tests call it, because they also mark older trees.
-inline void askForAVote(const Server& server) {
-  logPromotionCommand(server);
-}
 
 /// Returns whether a voter other than the leader has all committed entries. Returns false
 /// if `leader` is not the status of a leader.

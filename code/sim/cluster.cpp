@@ -164,7 +164,7 @@ void Cluster::look(NodeId id) {
 #if STAGE >= THREE_PROCESSES
   if (!own.process) seen.disk = own.disk.get();
   if (!own.process) seen.applied = own.disk->snapshot()->metadata.index;
-  if (own.raw && own.process) seen.applied = own.process->memory().member->applied();
+  if (own.raw && own.process) seen.applied = own.process->memory().member->handedOver();
 #else
   seen.disk = own.disk.get();
   seen.applied = own.disk->snapshot()->metadata.index;

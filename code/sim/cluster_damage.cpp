@@ -37,7 +37,7 @@ TrialStart startFrom(const server::oracle::Files& files, const Process& original
     trial.state = log.initialState().hardState;
     trial.last = {.term = *log.term(log.lastIndex()), .index = log.lastIndex()};
     trial.stateHash = process->memory().store.stateHash().value();
-    trial.applied = process->memory().member->applied();
+    trial.applied = process->memory().member->handedOver();
     process->stop();
   }
   trial.left = server::oracle::filesOf(process->disk);

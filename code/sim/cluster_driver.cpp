@@ -131,7 +131,7 @@ void Cluster::readyOfProcess(NodeId id) {
     sights_.saw(Sight::DiskReplaced);
   }
   const Index applies =
-      1 + (rd.snapshot ? rd.snapshot->metadata.index : memory.member->applied());
+      1 + (rd.snapshot ? rd.snapshot->metadata.index : memory.member->handedOver());
   const server::Error error = memory.driver->process(rd);
   if (process.disk.isOff()) return;  // and so is the member
   if (error) return stopFull(id, rd, error);
@@ -266,7 +266,7 @@ raftpb::ConfState Cluster::applyConfChange(NodeId id,
   if (own.process->disk.isOff() || members.voters.empty()) return members;
   noticeMembers(id, before, led);
   memory.wasMember = memory.wasMember || learnersIn(before).contains(id);
-  judge_.joined(witnesses_[id - 1], memory.member->applied() + 1);
+  judge_.joined(witnesses_[id - 1], memory.member->handedOver() + 1);
   return members;
 }
 

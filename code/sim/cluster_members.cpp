@@ -47,7 +47,7 @@ bool Cluster::startProcess(NodeId id) {
   own.config.storage = own.process->memory().member->config().storage;
   Witness& seen = witnesses_[id - 1];
   seen.disk = own.process->log();
-  seen.applied = own.process->memory().member->applied();
+  seen.applied = own.process->memory().member->handedOver();
   seen.voters = raft::tracker::configFrom(seen.disk->initialState().confState).voters;
   judge_.wrote(seen, 0);
   judge_.restarted(seen);

@@ -117,8 +117,6 @@ class Member {
   /// Returns the index of the last entry that was handed over to be applied. Another
   /// thread may not have applied that entry yet.
   raft::Index handedOver() const { return applied_; }
-  /// The former name. Tests and the simulator call it, as they also mark older trees.
-  raft::Index applied() const { return handedOver(); }
 
   /// Returns the newest format in the log: see server/storage/formats.hpp.
   unsigned format() const;

@@ -89,7 +89,7 @@ inline Restart restart(fs::Directory& disk, bool readsAgain = false) {
   if (!member) return {.error = member.error()};
   const auto log = member->config().storage;
   result.lastIndex = log->lastIndex();
-  for (raft::Index i = member->applied() + 1; i <= result.lastIndex; ++i) {
+  for (raft::Index i = member->handedOver() + 1; i <= result.lastIndex; ++i) {
     const raftpb::Entry entry = log->entries(i, i + 1, raft::kNoLimit)->front();
     if (!raft::confchange::changeIn(entry) && !entry.data.empty()) digests.apply(entry);
   }
@@ -158,9 +158,9 @@ class History final : private snap::Aside {
     std::string written;
     const auto process = [&](raft::Ready rd) {
       rd.hardState = state;
-      if (!rd.snapshot && state.commit > member.applied()) {
+      if (!rd.snapshot && state.commit > member.handedOver()) {
         rd.committedEntries =
-            *log_->entries(member.applied() + 1, state.commit + 1, raft::kNoLimit);
+            *log_->entries(member.handedOver() + 1, state.commit + 1, raft::kNoLimit);
       }
       const auto members = [](const raftpb::ConfChangeV2&) { return threeVoters(); };
       EXPECT_FALSE(member.carryOut(
