@@ -17,7 +17,7 @@ from weave.cpp import lexer
 from weave.files import write_if_changed
 
 # The last commit that removed a declaration of an installed header: see docs/changes.rst.
-BASELINE = "6c7f09a9596f4b39dbbd931c035cb238ba5c830e"
+BASELINE = "9aaf5504d14ef018f5f57bf73f181b70aa4489b8"
 FOLDER = BUILD / "test" / "released-api"
 PREFIX = FOLDER / "installed"
 INSTALLED_HEADERS = PREFIX / "include" / "raft-step-by-step"
