@@ -53,13 +53,35 @@ Queue newBatchingQueue(const Pool& pool, WorkClass workClass,
   return std::make_shared<Batcher<HttpCall>>(pool, options, std::move(serve));
 }
 
+#if STAGE >= API
+// During an outage, all workers wait for Raft. The calls of departed clients would
+// meanwhile keep their memory and their connections, and so exclude other clients.
+Queue withoutDeparted(const Queue& queue,
+                      const std::function<bool(const HttpRequest&)>& hasLeft) {
+  const auto sweep = [queue, hasLeft] {
+    const auto isDeparted = [&](const HttpCall& call) { return hasLeft(call.request()); };
+    for (HttpCall& call : queue->extract(isDeparted)) {
+      call.answer(raftnet::responseFor(base::Errc::Canceled));
+    }
+  };
+  const auto timer = std::make_shared<csp::RepeatingTimer>(server::kMaxOfferTime, sweep);
+  return {timer, queue.get()};  // the result owns the timer, which owns the queue
+}
+
+#endif
 // For requests whose cost grows with the store. They are served one at a time.
 Queue newSlowQueue(const Pool& pool,
                    const std::function<HttpResponse(const HttpRequest&)>& respond) {
   const raftnet::BatchOptions options{.workClass = WorkClass::Slow};
-  return std::make_shared<Batcher<HttpCall>>(pool, options, [respond](auto calls) {
+  const auto serve = [respond](auto calls) {
     calls.front().answer(respond(calls.front().request()));
-  });
+  };
+  const Queue queue = std::make_shared<Batcher<HttpCall>>(pool, options, serve);
+#if STAGE >= API
+  return withoutDeparted(queue, &HttpRequest::isOver);
+#else
+  return queue;
+#endif
 }
 
 Change changeIn(HttpRequest& request) {
@@ -114,20 +136,6 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
       [&] { return std::ranges::none_of(calls, isDeparted); }, dropDeparted);
   const bool isQueueFull = applied.error() == std::errc::no_buffer_space;
   return isQueueFull ? Error(base::Errc::ProposalDropped) : applied;
-}
-
-// During an outage, all workers wait for Raft. The calls of departed clients would
-// meanwhile keep their memory and their connections, and so exclude other clients.
-Queue withoutDeparted(const Queue& queue,
-                      const std::function<bool(const HttpRequest&)>& hasLeft) {
-  const auto sweep = [queue, hasLeft] {
-    const auto isDeparted = [&](const HttpCall& call) { return hasLeft(call.request()); };
-    for (HttpCall& call : queue->extract(isDeparted)) {
-      call.answer(raftnet::responseFor(base::Errc::Canceled));
-    }
-  };
-  const auto timer = std::make_shared<csp::RepeatingTimer>(server::kMaxOfferTime, sweep);
-  return {timer, queue.get()};  // the result owns the timer, which owns the queue
 }
 
 #endif

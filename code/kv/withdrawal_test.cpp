@@ -32,7 +32,7 @@ class DepartedClients : public testing::Test {
     api_ = newApi(raftdaemon::Flags(), *server_, store);
     http_ = *raftnet::HttpServer::open("http://127.0.0.1:0", [this](auto call) {
       call.request().came += std::chrono::minutes(1);  // it never times out or is old
-      if (call.request().path == "/kv/old")
+      if (call.request().path == "/kv/old" || call.request().query.contains("old"))
         call.request().timeToRead = std::chrono::hours(1);
       api_(std::move(call));
       ++queued_;
@@ -114,6 +114,10 @@ TEST_F(DepartedClients, AreFreedWhileAllWorkersWaitForOtherClients) {
   for (int i = 0; i < 8; ++i) send("GET /kv/waiting", batch);
   EXPECT_EQ(leave(send("PUT /kv/departing")), "503");
   EXPECT_EQ(leave(send("GET /kv/old", "")), "503");
+  for (const std::string line : {"GET /keys", "GET /snapshot"}) {
+    for (int i = 0; i < 2; ++i) send(line, "");
+    EXPECT_EQ(leave(send(line + "?old", "")), "503");
+  }
   elect();
   for (const int each : writers) EXPECT_EQ(statusAt(each), "204");
   EXPECT_FALSE(store.get("departing"));
