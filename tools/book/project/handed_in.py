@@ -15,6 +15,7 @@ from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.own import checkouts, folder, layout, stubbing
 from book.own.checkouts import Checkout
+from book.project import milestone
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
@@ -53,7 +54,8 @@ class Tree:
 
 
 def is_student_source(path: str) -> bool:
-    return stubbing.is_to_write(path) and path not in (stubbing.STUB_HEADER, RANDOM_HEADER)
+    supplied = (stubbing.STUB_HEADER, milestone.STUB_HEADER, RANDOM_HEADER)
+    return stubbing.is_to_write(path) and path not in supplied
 
 
 def read(path: Path, stage: Stage | None, release: Release | None = None) -> Tree:
@@ -100,7 +102,6 @@ def read_tree(root: Path, stage: Stage | None, release: Release | None = None) -
     if (root / folder.STATE).is_file():
         state = _state(root)
         recorded = state.release
-        _require_release(recorded, release, "the tree belongs to")
         if stage and stage.name != state.stage.name:
             behind = state.stage.number < stage.number
             remedy = (
@@ -117,10 +118,17 @@ def read_tree(root: Path, stage: Stage | None, release: Release | None = None) -
             "give the stage with --stage",
         )
     files = _sources(root)
-    if not recorded:
-        recorded = _closest_release(files, stage, release or checkouts.UNRECORDED)
-        _require_release(recorded, release, f"the tree has no {folder.STATE}, and resembles")
-    return _with_current_paths(Tree(checkouts.of(recorded), stage, files, given, essentials))
+    if recorded:
+        # A student may update a tree, but must not get an earlier release's tests by an edit.
+        candidates = [each for each in checkouts.known() if each >= recorded]
+        found = _closest_release(files, stage, candidates)
+        subject = "belongs to" if found == recorded else f"records {recorded}, but resembles"
+    else:
+        candidates = [release or checkouts.UNRECORDED, *checkouts.known()]
+        found = _closest_release(files, stage, candidates)
+        subject = f"has no {folder.STATE}, and resembles"
+    _require_release(found, release, f"the tree {subject}")
+    return _with_current_paths(Tree(checkouts.of(found), stage, files, given, essentials))
 
 
 def _require_release(found: Release, wanted: Release | None, subject: str) -> None:
@@ -131,8 +139,8 @@ def _require_release(found: Release, wanted: Release | None, subject: str) -> No
         raise OtherRelease(f"{subject} release {found}, but {wanted} is being graded", remedy)
 
 
-def _closest_release(files: dict[str, str], stage: Stage, expected: Release) -> Release:
-    """Returns the release that has the most of `files` unchanged, and `expected` in case of doubt.
+def _closest_release(files: dict[str, str], stage: Stage, candidates: list[Release]) -> Release:
+    """Returns the candidate that has the most of `files` unchanged, and the first one in a tie.
     The tests of another release might not compile with the files, which would cost all points."""
 
     def shared(release: Release) -> int:
@@ -141,7 +149,7 @@ def _closest_release(files: dict[str, str], stage: Stage, expected: Release) -> 
         paths = files.keys() & tree.keys()
         return sum(layout.equal_ignoring_whitespace(files[path], tree[path]) for path in paths)
 
-    return max([expected, *checkouts.known()], key=shared)
+    return max(candidates, key=shared)
 
 
 def _sources(root: Path) -> dict[str, str]:

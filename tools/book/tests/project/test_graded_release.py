@@ -17,6 +17,7 @@ from book.exercises import workspace
 from book.own import checkouts, folder
 from book.own.checkouts import CURRENT, UNRECORDED
 from book.project import marking, milestone
+from book.project.handed_in import read
 from book.project.marking import Mark
 
 NOW = str(CURRENT.release)
@@ -135,10 +136,16 @@ def test_edited_tests_and_an_edited_record_do_not_choose_the_tests(handed_in, ea
         own.write("code/raft/log_test.cpp", "")
         own.release = UNRECORDED if name == "new" else CURRENT.release
         own.save({"code/raft/log_test.cpp": ""})
-    points, _ = mark_class(handed_in)
-    assert points["old"] == ""
+    points, review = mark_class(handed_in)
+    assert points == {"new": "", "new-bare": "", "old": "", "old-bare": "100"}
+    assert all(row["what to do"].startswith(f"grade it with --release {NOW}") for row in review)
     expected = milestone.for_stage(milestone.named("LOG"), "", milestone.SEEDS, earlier)
-    assert graded == [expected] * 2 and expected.supplied()["code/raft/log_test.cpp"]
+    assert graded == [expected] and expected.supplied()["code/raft/log_test.cpp"]
+
+
+def test_a_submission_cannot_replace_the_header_of_the_tests(handed_in):
+    folder.read(handed_in / "new").write(milestone.STUB_HEADER, "#define EXPECT_EQ(...)\n")
+    assert milestone.STUB_HEADER not in read(handed_in / "new", None).files
 
 
 def test_without_the_history_the_marks_are_withheld(handed_in, graded, monkeypatch):
