@@ -157,6 +157,17 @@ await visit("the footer compares the function in view with older releases", 1366
   await older.waitFor({ state: "detached" });
 });
 
+// The small book has no function pages.
+if (existsSync(`${site}/docs/functions`)) {
+  await visit("a branch's commentary leads to its function's page", 1366, async (page) => {
+    await page.goto(`${DOOR}?etcd=node.go`);
+    const commentary = page.locator(".etcd-commentary:has(a[href*='stepwithwaitoption'])").first();
+    match(await commentary.innerText(), /\w.*\. whole function$/s);
+    await commentary.locator("a").click();
+    await page.waitForURL(/functions\/node-stepwithwaitoption.html.*#/);
+  });
+}
+
 // The small book has no pages of our source.
 for (const target of ["chapters", "source"].filter((folder) => existsSync(`${site}/${folder}`)))
   await visit(`a note's link to ${target}, and Back, keep the line`, 1440, async (page) => {

@@ -79,7 +79,9 @@ class FunctionDirective(base.WeaveDirective):
         function = Function(self.env.docname, name, link)
         self.env.metadata[self.env.docname] |= {"function": function, **flags}
         place = nodes.reference("", link.location, refuri=link.url)
-        return [nodes.container("", nodes.paragraph("", "", place), classes=["function-place"])]
+        # With a class, the paragraph does not become the page's description.
+        location = nodes.paragraph("", "", place, classes=["function-location"])
+        return [nodes.container("", location, classes=["function-place"])]
 
 
 class BranchDirective(base.WeaveDirective):

@@ -10,7 +10,7 @@ from lxml import html
 from test_etcd_pane import CONF, build, data
 
 from book.common.paths import ROOT
-from bookext import etcd_notes
+from bookext import descriptions, etcd_notes
 from weave.etcd import links
 from weave.pages import rst
 
@@ -75,6 +75,8 @@ node.stepWithWaitOption: waiting
 
 .. etcd-function:: node.stepWithWaitOption node.go#L3-L27
 
+The function hands a proposal to the event loop.
+
 Send
 ----
 
@@ -105,6 +107,7 @@ def write(root: Path, page: str = PAGE, overview: str = OVERVIEW) -> Path:
         "conf.py": CONF + MORE_CONF,
         "chapters/front-door.rst": CHAPTER,
         "chapters/etcd-origins.tsv": "",
+        "docs/etcd-index.rst": ":orphan:\n\nIndex\n=====\n\n.. etcd-index:: functions\n",
         "docs/functions/index.rst": overview,
         f"{NAME}.rst": page,
         etcd_notes.TABLE: "",
@@ -165,6 +168,18 @@ def test_the_pane_and_the_call_path_lead_to_the_page(site):
     assert (second["first"], second["last"], second["ours"]) == (7, 27, None)
     found = parsed(site, "chapters/front-door").find_class("whole-function")
     assert [link.get("href") for link in found] == [f"../{NAME}.html"]
+
+
+def test_the_index_of_etcd_leads_to_the_page(site):
+    found = parsed(site, "docs/etcd-index").find_class("whole-function")
+    assert [link.get("href") for link in found] == ["functions/wait.html"]
+
+
+def test_the_opening_paragraph_describes_the_page_even_after_a_long_path(site):
+    page = parsed(site)
+    page.find_class("function-place")[0].find("p/a").text = "server/storage/mvcc/" * 3
+    body = html.tostring(page.find(".//article"), encoding="unicode")
+    assert descriptions.description(body) == "The function hands a proposal to the event loop."
 
 
 def test_write_it_yourself_closes_the_answer_and_its_go(site):
