@@ -11,6 +11,14 @@ set(CMAKE_CXX_SCAN_FOR_MODULES OFF)  # no file imports a C++ module, and scannin
 
 include(code/rooms.cmake)
 
+# conda-forge's GCC is configured for a C library without this function. A timed wait would then
+# use the wall clock, so setting that clock back would stop Raft's ticks for as long.
+include(CheckCXXSymbolExists)
+check_cxx_symbol_exists(pthread_cond_clockwait pthread.h BOOK_HAS_CLOCKWAIT)
+if(BOOK_HAS_CLOCKWAIT)
+  add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
+endif()
+
 # Optimising each file separately takes hours for the later stages. Unless the user has chosen how
 # to compile, the build is therefore unoptimised, and compiles each module as one file. A tree of
 # your own is an exception, because two of your files may define the same local name.

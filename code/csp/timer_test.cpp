@@ -76,6 +76,23 @@ TEST(Timer, NoDurationIsTooLong) {
   EXPECT_TRUE(never.stop());
 }
 
+// A C++ library that waits by the wall clock overflows when it converts this deadline,
+// and returns at once. CMakeLists.txt prevents such waits.
+TEST(Timer, WaitsDoNotUseTheWallClock) {
+  csp::Mutex mutex;
+  csp::Condition changed;
+  bool hasFired = false;
+  std::unique_lock lock(mutex);
+  const Timer timer(fromNow(milliseconds(20)), [&] {
+    const std::lock_guard held(mutex);
+    hasFired = true;
+    changed.notify_one();
+  });
+  int wakeUps = 0;
+  for (; !hasFired; ++wakeUps) changed.wait_until(lock, csp::TimePoint::max());
+  EXPECT_LT(wakeUps, 10);
+}
+
 TEST(Timer, TheDefaultOneIsNothing) {
   EXPECT_FALSE(Timer().stop());
 }

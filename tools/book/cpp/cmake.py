@@ -109,7 +109,7 @@ def options(
     plain: bool = False,
     at_once: bool = True,
     batch: int = 0,
-    other_standard: str = "",
+    other_settings: str = "",
 ) -> list[str]:
     """What CMake is told about a build. `flags` stand in for the kind's own. The files
     `alone` change often, and are not compiled with the rest of their room. Programs of tests are
@@ -117,7 +117,7 @@ def options(
     follow; one that somebody waits for takes them if they are there. Without `at_once`, each source
     is compiled by itself; a `plain` build does so without precompiled headers, too, as a reader's
     own does. A `batch` above 0 limits the number of sources in one translation unit. A tree
-    with an `other_standard` of C++ gets its own precompiled headers, because clang rejects others.
+    with `other_settings` gets its own precompiled headers, because the shared ones do not fit.
     """
     flags = flags or FLAGS[kind]
     if not (compiler or toolchain) and kind == "Debug":
@@ -147,7 +147,7 @@ def options(
     if compiler:
         # By its whole path: when this seems to have changed, CMake forgets the rest.
         given.append(f"-DCMAKE_CXX_COMPILER={shutil.which(compiler) or compiler}")
-    how = f"{compiler} {gcc.compile_flags(compiler)} {kind} {flags} {sanitize}{other_standard}"
+    how = f"{compiler} {gcc.compile_flags(compiler)} {kind} {flags} {sanitize}{other_settings}"
     before = None if plain else headers.folder(how)
     if before and (precompiled or headers.are_compiled(before)):
         given.append(f"-DBOOK_HEADERS={before}")
@@ -182,7 +182,7 @@ def configure(
     """Runs CMake unless the build directory is configured in just this way already. Without
     `tests`, none will be compiled there. With a `target`, or several separated by spaces, only
     their headers are precompiled. A changed `key` makes CMake start from an empty directory."""
-    given = options(other_standard=_other_standard(tree), **how)  # type: ignore[arg-type]
+    given = options(other_settings=_other_settings(tree), **how)  # type: ignore[arg-type]
     rules = Path(str(how["toolchain"])).read_text() if how.get("toolchain") else ""
     rules += key
     with _alone(build):
@@ -195,16 +195,16 @@ def configure(
     return done
 
 
-def _other_standard(tree: Path) -> str:
-    """Returns the tree's C++ standard if it is not the book's, as in an earlier release's tree."""
+def _other_settings(tree: Path) -> str:
+    """Returns the tree's C++ standard and its macros for the C++ library if they are not the
+    book's, as in an earlier release's tree."""
 
-    def standard_of(folder: Path) -> str:
+    def settings_of(folder: Path) -> str:
         path = folder / "CMakeLists.txt"
         text = path.read_bytes() if path.exists() else b""
-        found = re.search(rb"CMAKE_CXX_STANDARD\s+(\d+)", text)
-        return found[1].decode() if found else ""
+        return b" ".join(re.findall(rb"CMAKE_CXX_STANDARD\s+\d+|_GLIBCXX_\w+", text)).decode()
 
-    return "" if (standard := standard_of(tree)) == standard_of(ROOT) else standard
+    return "" if (settings := settings_of(tree)) == settings_of(ROOT) else settings
 
 
 def _configure(command: list[str], tree: Path, build: Path, rules: str) -> process.Done:
