@@ -31,6 +31,8 @@ LAYOUT_REMEDY = (
     "allowed here; run `sudo sysctl vm.mmap_rnd_bits=28`, on the host if this is a container"
 )
 NO_PTRACE = "LeakSanitizer has encountered a fatal error"
+# GoogleTest's --gtest_brief would also omit the name of a test that hangs or ends the process.
+UNEVENTFUL = re.compile(r"^(?:\[ RUN +\] .*\n\[ +OK \] .*|\[-+\] .*|)\n", re.MULTILINE)
 SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard for each 10 MB
 # The tests of servers spend more than half of their time waiting, so two test programs share each
 # core. The limit is for all checks together, because more load makes those tests miss deadlines.
@@ -111,7 +113,7 @@ def _tested(
         program, index, count = shard
         report = _report(f"{name}-{program}-{index}")
         sharding = {"GTEST_TOTAL_SHARDS": str(count), "GTEST_SHARD_INDEX": str(index)}
-        flags = ["--gtest_color=no", "--gtest_brief=1", f"--gtest_output=xml:{report}"]
+        flags = ["--gtest_color=no", f"--gtest_output=xml:{report}"]
         with _test_slots:
             done = process.run(
                 [*prefix, where / program, *flags],
@@ -119,7 +121,7 @@ def _tested(
                 timeout=1500,
             )
         outcome = of_junit(report, done)
-        outcome.log = f"{_heading(program, outcome.ok)}\n{outcome.log}"
+        outcome.log = f"{_heading(program, outcome.ok)}\n{UNEVENTFUL.sub('', outcome.log)}"
         return outcome
 
     with ThreadPoolExecutor(TEST_PROCESSES) as pool:

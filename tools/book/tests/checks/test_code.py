@@ -59,10 +59,17 @@ def test_a_crashed_test_program_counts_as_a_failure(tmp_path, monkeypatch):
     assert (outcome.passed, outcome.failed) == (3, 1) and "data race" in outcome.log
 
 
+def test_the_log_names_only_the_test_that_did_not_end(tmp_path, monkeypatch):
+    monkeypatch.setattr(code, "REPORTS", tmp_path)
+    lines = "[ RUN      ] A.Passes\n[       OK ] A.Passes (1 ms)\n[ RUN      ] A.Hangs"
+    program(tmp_path / "hangs", f"case $* in *brief*) ;; *) echo '{lines}';; esac; exit 1")
+    assert code._tested(tmp_path, "x", ["hangs"]).log.split("\n")[1] == "[ RUN      ] A.Hangs"
+
+
 def test_the_log_ends_with_the_output_of_the_failed_program(tmp_path, monkeypatch):
     monkeypatch.setattr(code, "REPORTS", tmp_path)
     report = '<testsuites><testsuite tests="3" failures="0" errors="0"/></testsuites>'
-    program(tmp_path / "small", f"echo '{report}' > \"${{3#*:}}\"")
+    program(tmp_path / "small", f"echo '{report}' > \"${{2#*:}}\"")
     program(tmp_path / "large", f"echo 'timed out'; exit 1 # {'-' * 500}")
     outcome = code._tested(tmp_path, "x", ["small", "large"])
     assert (outcome.passed, outcome.log.split("$ ")[-1].strip()) == (3, "large\ntimed out")
