@@ -6,12 +6,14 @@
 #include <fstream>
 #include <optional>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "etcdserver/access/access.hpp"
 #include "etcdserver/encoding/json.hpp"
 #include "etcdserver/testing/users_test.hpp"
 #include "etcdserverpb/concurrency.hpp"
+#include "server/offer.hpp"
 #if STAGE >= PLANTED_BUGS
 #include "auth/error.hpp"
 #include "etcdserver/access/key_access.hpp"
@@ -163,6 +165,7 @@ struct GatedCall final : grpc::Call {
   }
   bool send(std::string_view) override { return false; }
   bool isOver() const override { return !gate.recv(); }
+  bool hasHungUp() const override { return false; }  // the timer thread must not block
   bool postpone() override { return false; }
 
   const grpc::Request empty = {};
@@ -182,6 +185,7 @@ TEST(Logins, HaveABoundedQueueOfTheirOwn) {
   }
   const std::size_t logins = rejected;
   EXPECT_THAT(logins, testing::AllOf(testing::Ge(6U), testing::Le(10U)));  // 4 workers
+  std::this_thread::sleep_for(2 * server::kMaxOfferTime);  // a sweep sees the full queue
   methods.at(kUserChangePassword)(std::make_unique<GatedCall>(gate, rejected));
   EXPECT_EQ(rejected.load(), logins);
   gate.close();
