@@ -157,14 +157,14 @@ await visit("the footer compares the function in view with older releases", 1366
   await older.waitFor({ state: "detached" });
 });
 
-// The small book has no function pages.
+// test_functions.py runs this check, because its small book has a function page.
 if (existsSync(`${site}/docs/functions`)) {
   await visit("a branch's commentary leads to its function's page", 1366, async (page) => {
     await page.goto(`${DOOR}?etcd=node.go`);
-    const commentary = page.locator(".etcd-commentary:has(a[href*='stepwithwaitoption'])").first();
+    const commentary = page.locator(".etcd-commentary").first();
     match(await commentary.innerText(), /\w.*\. whole function$/s);
     await commentary.locator("a").click();
-    await page.waitForURL(/functions\/node-stepwithwaitoption.html.*#/);
+    await page.waitForURL(/docs\/functions\/.+#/);
   });
 }
 

@@ -228,9 +228,13 @@ def test_an_incremental_build_adds_the_source_and_removes_every_trace_of_it(book
     assert not list((book / "changing/_static").glob("etcd*"))
 
 
-def test_the_pane_works_in_a_browser(book):
+def run_in_browser(site, *words):
     browser = browsers.environment()
     if not browser["BOOK_CHROMIUM"] or not (ROOT / "node_modules/playwright-core").exists():
         pytest.skip("Chromium or its driver is not installed")
     script = ROOT / "tools/site/pages_test/etcd_source.mjs"
-    subprocess.run(["node", script, book / "site"], check=True, env=os.environ | browser)
+    subprocess.run(["node", script, site, *words], check=True, env=os.environ | browser)
+
+
+def test_the_pane_works_in_a_browser(book):
+    run_in_browser(book / "site")

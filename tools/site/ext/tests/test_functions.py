@@ -7,7 +7,7 @@ from pathlib import Path
 
 import pytest
 from lxml import html
-from test_etcd_pane import CONF, build, data
+from test_etcd_pane import CONF, build, data, run_in_browser
 
 from book.common.paths import ROOT
 from bookext import descriptions, etcd_notes
@@ -168,6 +168,10 @@ def test_the_pane_and_the_call_path_lead_to_the_page(site):
     assert (second["first"], second["last"], second["ours"]) == (7, 27, None)
     found = parsed(site, "chapters/front-door").find_class("whole-function")
     assert [link.get("href") for link in found] == [f"../{NAME}.html"]
+
+
+def test_the_pane_shows_a_branchs_commentary(site):
+    run_in_browser(site, "commentary")
 
 
 def test_the_index_of_etcd_leads_to_the_page(site):
