@@ -89,7 +89,10 @@ TEST(Timer, WaitsDoNotUseTheWallClock) {
     changed.notify_one();
   });
   int wakeUps = 0;
-  for (; !hasFired; ++wakeUps) changed.wait_until(lock, csp::TimePoint::max());
+  while (!hasFired) {
+    changed.wait_until(lock, csp::TimePoint::max());
+    ++wakeUps;
+  }
   EXPECT_LT(wakeUps, 10);
 }
 
