@@ -64,7 +64,10 @@ def find(env: Any, path: str, name: str) -> Function | None:
 
 
 def lines_link(link: Link) -> nodes.reference:
-    text = _("lines {first}–{last}", first=link.first, last=link.last)
+    if link.first == link.last:
+        text = _("line {first}", first=link.first)
+    else:
+        text = _("lines {first}–{last}", first=link.first, last=link.last)
     return nodes.reference("", text, refuri=link.url, classes=["branch-range"])
 
 

@@ -10,7 +10,7 @@ from lxml import html
 from test_etcd_pane import CONF, build, data, run_in_browser
 
 from book.common.paths import ROOT
-from bookext import descriptions, etcd_notes
+from bookext import descriptions, etcd_notes, functions
 from weave.etcd import links
 from weave.pages import rst
 
@@ -148,6 +148,11 @@ def test_a_branch_leads_to_its_step_its_run_and_our_code(site):
     ]
     assert "doors_.propc" in page.find_class("x-fold")[0].text_content()
     assert page.find_class("function-paths")[0].xpath(".//a/@href") == ["index.html#a-write"]
+
+
+@pytest.mark.parametrize(("last", "text"), [(3, "line 3"), (6, "lines 3–6")])
+def test_the_link_to_a_range_names_a_single_line_once(last, text):
+    assert functions.lines_link(links.Link("node.go", 3, last)).astext() == text
 
 
 def test_only_a_log_line_with_a_symptom_links_to_one(site):
