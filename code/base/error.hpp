@@ -16,7 +16,7 @@ namespace base {
 /// A refusal, or nothing: `if (error)` asks whether there was one.
 using Error = std::error_code;
 
-/// The refusals. A number is never reused for another meaning.
+/// The errors. Their numbers differ between releases, so do not store or send them.
 enum class Errc {
   Canceled = 1,      ///< the caller gave up (Go's context.Canceled)
   DeadlineExceeded,  ///< the caller's time ran out (Go's context.DeadlineExceeded)
@@ -58,12 +58,12 @@ enum class Errc {
 
   /// The wait for a proposed entry has ended without a result, usually because the leader
   /// has changed. The entry may have been applied, or may be applied later.
-  TimeoutDueToLeaderFail = 27,
+  TimeoutDueToLeaderFail,
 #endif
 #if STAGE >= API
 
-  /// The proposal has not reached Raft, and may be offered again. 25 is no longer used.
-  ProposalWithdrawn = 26,
+  /// The proposal has not reached Raft, and may be offered again.
+  ProposalWithdrawn,
 #endif
 };
 

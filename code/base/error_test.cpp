@@ -36,7 +36,6 @@ TEST(Error, EveryNameHasATextOfItsOwn) {
     const std::string text = base::raftCategory().message(code);
     if (text == "unknown error " + std::to_string(code)) continue;
     EXPECT_TRUE(texts.insert(text).second) << text;
-    if (code > 25) continue;  // the numbers have a gap there
     EXPECT_EQ(texts.size(), static_cast<std::size_t>(code)) << "one before it has none";
   }
   EXPECT_GE(texts.size(), 2U);

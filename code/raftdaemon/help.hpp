@@ -13,7 +13,7 @@
 namespace raftdaemon {
 
 /// The release of these programs. The build reads the version of the packages from here.
-inline constexpr std::string_view kRelease = "1.9.0";
+inline constexpr std::string_view kRelease = "1.10.0";
 
 /// Returns the parser's default for a flag, given without dashes. The text is empty if
 /// the default depends on other flags, and absent if the program lacks the flag.
