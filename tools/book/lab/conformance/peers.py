@@ -20,6 +20,10 @@ ENV = {
     "GO111MODULE": "on",
     "GOCACHE": str(CACHE / "gocache"),
 }
+OFFLINE = re.compile(
+    r"dial tcp|no such host|i/o timeout|connection refused|Bad Gateway|"
+    r"module lookup disabled|TLS handshake|certificate"
+)
 
 
 class Absent(Exception):
@@ -51,11 +55,7 @@ def built(source: Path, program: Path, module: str, versions: str = "", package:
     # These are the errors of Debian 12's Go 1.19, which the grading of projects installs.
     if re.search(r"invalid go version|is not in GOROOT|module requires Go", done.output):
         raise Absent(f"{module} needs a newer Go")
-    if re.search(
-        r"dial tcp|no such host|i/o timeout|connection refused|Bad Gateway|"
-        r"module lookup disabled|TLS handshake|certificate",
-        done.output,
-    ):
+    if OFFLINE.search(done.output):
         raise Absent(f"the Go module {module} could not be downloaded")
     raise Refusal(f"{in_repository(source)} does not build:\n{done.tail(12)}")
 
