@@ -14,6 +14,8 @@ from weave.pages.words import _
 LONG_COMMENT_LINES = 15  # a comment of this length is folded
 LEVEL = "Debug|Info|Warn|Error|Fatal|Panic"
 LOG_CALL = re.compile(rf'(?<!fmt)\.({LEVEL})(?:ing)?f?\(\s*"((?:\\.|[^"\\])+)"')
+# etcd's package traceutil logs a slow operation at the level info, with the message "trace".
+TRACE_CALL = re.compile(r"\.Log(?:AllSteps)?IfLong\(")
 FORMAT_VERB = re.compile(r"%[+#.\d]*[a-zA-Z]")
 
 
@@ -44,9 +46,11 @@ def log_lines(function: Function, file: files.File) -> Iterator[LogLine]:
     lines = file.text.split("\n")
     for branch in function.branches:
         text = "\n".join(lines[branch.link.first - 1 : branch.link.last])
-        for call in LOG_CALL.finditer(text):
-            number = branch.link.first + text.count("\n", 0, call.start())
-            yield LogLine(call[1].lower(), FORMAT_VERB.sub("…", call[2]), number, branch)
+        calls = [(call.start(), call[1].lower(), call[2]) for call in LOG_CALL.finditer(text)]
+        calls += [(call.start(), "info", "trace") for call in TRACE_CALL.finditer(text)]
+        for offset, level, message in sorted(calls):
+            number = branch.link.first + text.count("\n", 0, offset)
+            yield LogLine(level, FORMAT_VERB.sub("…", message), number, branch)
 
 
 def figure(branch: Branch, file: files.File, coloured: list[str]) -> str:

@@ -23,7 +23,7 @@ func (n *node) stepWithWaitOption(wait bool) int {{
 
 {COMMENT * 15}\tif wait {{
 \t\tn.lg.Debug(
-\t\t\t"waiting for nothing")
+\t\t\t"waiting for nothing"); trace.LogAllStepsIfLong(limit)
 \t}}
 \treturn len(fmt.Errorf("no log line").Error())
 }}
@@ -163,6 +163,7 @@ def test_only_a_log_line_with_a_symptom_links_to_one(site):
             ["#send", "../../chapters/front-door.html#symptom-full"],
         ),
         ("waiting for nothing", ["#wait"]),
+        ("trace", ["#wait"]),
     ]
 
 
