@@ -55,10 +55,12 @@ async function playTours() {
       const marked = [...document.querySelectorAll(".pane .is-marked")];
       const [first, last = first] = link.hash.match(/\d+/g);
       const shown = find(".etcd-tour").textContent;
+      const heading = marked[0]?.closest(".etcd-part")?.firstElementChild;
       const holds = {
         file: link.pathname.endsWith(`/${find(".pane header a").textContent}`),
         lines: marked[0]?.dataset.n === first && marked.at(-1).dataset.n === last,
         visible: marked.length && [marked[0], link, find(".etcd-caption")].every(isSeen),
+        heading: !heading || [...heading.children].every((one) => !one.offsetParent || isSeen(one)),
         caption: shown.includes(step.firstElementChild.textContent),
         goroutine: shown.includes(step.closest(".walk-leg").firstElementChild.textContent),
         address: location.hash === `#${step.id}`,
@@ -168,6 +170,70 @@ if (existsSync(`${site}/docs/functions`)) {
   });
 }
 
+// test_pane_headings.py runs these checks.
+if (existsSync(`${site}/docs/functions`)) {
+  const part = (page) => page.locator(`.etcd-part:has(.is-marked)`).first();
+  const isUncovered = (element) => {
+    const { left, bottom } = element.getBoundingClientRect();
+    return element.contains(document.elementFromPoint(left + 5, bottom - 5));
+  };
+  const openSend = async (page) => {
+    await page.goto(DOOR);
+    await page.click(".b-walk li:has(> p > a:first-child:has-text('stepWithWaitOption')) a");
+    await page.waitForSelector(MARKED);
+  };
+  await visit("heading: marked lines are in view with their commentary", 1366, async (page) => {
+    await openSend(page);
+    ok(await part(page).locator(".etcd-commentary").evaluate(isUncovered));
+    ok(await part(page).locator(".is-marked").last().evaluate(isUncovered));
+  });
+
+  await visit("heading: a phone shows the titles, and folds the commentary", 390, async (page) => {
+    await openSend(page);
+    ok(await part(page).locator(".is-marked").last().evaluate(isUncovered));
+    const [name, section] = await part(page)
+      .locator(".etcd-note > *")
+      .evaluateAll((all) => all.map((one) => [one.clientWidth, one.scrollWidth]));
+    ok(name[0] >= name[1] && section[0] >= Math.min(section[1], 150), `${name} and ${section}`);
+    ok(await part(page).locator(".etcd-commentary").isHidden());
+    await part(page).getByRole("button", { name: "Commentary" }).click();
+    ok(await part(page).locator(".etcd-commentary").evaluate(isUncovered));
+  });
+
+  await visit("heading: every long declaration has its own name above it", 1366, async (page) => {
+    await page.goto(`${DOOR}?etcd=node.go`);
+    await page.waitForSelector(".pane .etcd-line");
+    const wrong = await page.evaluate(() =>
+      globalThis.BOOK_ETCD["node.go"].declarations.filter(({ name, first, last }) => {
+        const line = document.querySelector(`.pane [data-n="${(first + last) >> 1}"]`);
+        const title = line.closest(".etcd-part")?.querySelector("b").textContent;
+        return last - first > 8 && title?.split(" · ")[0] !== name;
+      }),
+    );
+    equal(wrong.map((one) => one.name).join(), "");
+  });
+}
+
+// The prompt needs a compiled server, so an element with its classes stands for a running cluster.
+// prompt.mjs follows one of these links beside a real cluster.
+await visit("no link of the pane ends a running cluster", 1440, async (page) => {
+  await page.goto(`${DOOR}#walk-1-step-2`);
+  await page.waitForSelector(MARKED);
+  const loads = await page.evaluate(() => {
+    document.body.insertAdjacentHTML("beforeend", '<div class="cluster prompt"></div>');
+    const found = [];
+    addEventListener("click", (event) => {
+      const { href, target } = event.target;
+      const isHere = href.includes("#") && href.split("#")[0] === location.href.split("#")[0];
+      if (!event.defaultPrevented && !isHere && target !== "_blank") found.push(href);
+      event.preventDefault();
+    });
+    for (const link of document.querySelectorAll(".pane a[href]")) link.click();
+    return found;
+  });
+  equal(loads.join(), "");
+});
+
 // The small book has no pages of our source.
 for (const target of ["chapters", "source"].filter((folder) => existsSync(`${site}/${folder}`)))
   await visit(`a note's link to ${target}, and Back, keep the line`, 1440, async (page) => {
@@ -179,7 +245,8 @@ for (const target of ["chapters", "source"].filter((folder) => existsSync(`${sit
     await link.hover();
     const before = await line.boundingBox();
     for (const leave of [() => link.click(), () => page.goBack()]) {
-      await Promise.all([page.waitForEvent("load"), leave()]);
+      const old = page.url();
+      await Promise.all([page.waitForURL((url) => url.href !== old), leave()]);
       const { y } = await line.boundingBox();
       ok(Math.abs(y - before.y) < 2 * before.height, `the line moved from ${before.y} to ${y}`);
     }

@@ -234,6 +234,21 @@ const TESTS = {
     }
   },
 
+  async "a link of the source pane opens a new tab, and the cluster keeps its keys"(visit) {
+    const { page, context } = visit;
+    const reader = await opened(visit);
+    if (!(await page.evaluate(() => "BOOK_ETCD_FILE" in globalThis))) return; // no source, no pane
+    await reader.run("etcdctl put color blue");
+    await reader.box.locator("summary").click();
+    await reader.box.locator("a[href*='github.com']", { hasText: "WAL.Save" }).first().click();
+    const link = page.locator(".etcd-part:has(.is-marked) .etcd-commentary a").first();
+    const [tab] = await Promise.all([context.waitForEvent("page"), link.click()]);
+    await tab.waitForURL(/docs\/functions\//);
+    await tab.close();
+    await reader.run("etcdctl get color");
+    await reader.sees(".is-out", "blue");
+  },
+
   async "the chart of a partition negates a list of members with or"(visit) {
     const reader = await opened(visit);
     await reader.run("cut a; etcdctl put color red --command-timeout 100ms");

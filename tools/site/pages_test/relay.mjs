@@ -8,6 +8,7 @@ import { text } from "node:stream/consumers";
 export const MADE_UP = "made_up.go";
 const GO = {
   credit: "",
+  declarations: [],
   licence: { url: "", text: "" },
   lines: Array(2200).fill('\t<span class="k">return</span> <span class="nx">value</span>'),
 };

@@ -1,5 +1,5 @@
 // Tests Go twins in the small book of test_write_it.py: node write_it_etcd.mjs SITE
-import { doesNotMatch, match } from "node:assert/strict";
+import { doesNotMatch, equal, match } from "node:assert/strict";
 import { pathToFileURL } from "node:url";
 import { drive } from "./driver.mjs";
 import { visitor } from "./visitor.mjs";
@@ -13,7 +13,10 @@ await visit("the twin is closed in the text and in the source pane", async ({ pa
   await page.getByRole("link", { name: "line 9" }).click();
   await page.locator(".pane .write-it-notice").waitFor();
   doesNotMatch(await page.locator("body").innerText(), /mailbox/);
+  const ours = page.locator(".pane").getByRole("link", { name: "Our C++" });
+  equal(await ours.count(), 0, "a link leads to a page that shows both answers");
   await page.locator(".pane .write-it-notice button").click();
+  await ours.first().waitFor();
   for (const part of [".pane", ".b-compare"])
     match(await page.locator(part).innerText(), /n\.mailbox/);
 });

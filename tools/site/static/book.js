@@ -102,6 +102,17 @@
     for (const toggle of document.querySelectorAll(".sidebar-toggle")) toggle.checked = false;
   });
 
+  // Loading a page ends the cluster of a prompt. While one runs, the links that explain its work
+  // either stay in this document or open a new tab.
+  function keepCluster({ target }) {
+    const link = target.closest(":is(.pane, .term-popup, .prompt) a[href]");
+    if (!link || !document.querySelector(".cluster.prompt")) return;
+    if (link.pathname !== location.pathname) link.target = "_blank";
+    // The source pane applies the query `etcd` without a load.
+    else if (!new URLSearchParams(link.search).has("etcd")) link.search = location.search;
+  }
+  addEventListener("click", keepCluster, { capture: true });
+
   for (const svg of document.querySelectorAll("svg.st")) wirePicture(svg);
 
   // Opened from the disk, a page gets no modules, and has them in one classic script instead.

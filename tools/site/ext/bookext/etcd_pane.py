@@ -6,6 +6,7 @@ tools/site/static/pane. Tested by tools/site/ext/tests/test_etcd_pane.py.
 
 import json
 import shutil
+from functools import partial
 from pathlib import Path
 from typing import Any
 
@@ -48,13 +49,13 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
 
 def _script(root: Path, file: files.File) -> str:
     licence = {"url": links.LICENCE_ADDRESS, "text": files.LICENCE}
-    older = [
-        {**vars(one), "verdicts": list(map(vars, verdicts))}
+    older = partial(releases.verdicts, root, "function")
+    found = [
+        {**vars(one), "verdicts": list(map(vars, older(one.name, file.path)))}
         for one in file.declarations()
-        if (verdicts := releases.verdicts(root, "function", one.name, file.path))
     ]
     data = json.dumps(
-        {"credit": file.credit, "licence": licence, "lines": file.lines(), "older": older}
+        {"credit": file.credit, "licence": licence, "lines": file.lines(), "declarations": found}
     )
     return f"(globalThis.BOOK_ETCD ??= {{}})[{json.dumps(file.path)}] = {data};\n"
 

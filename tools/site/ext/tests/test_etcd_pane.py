@@ -56,6 +56,7 @@ html_theme = "furo"
 html_theme_options = theme.furo_options()
 html_static_path = [{str(ROOT / "tools/site/static")!r}]
 html_css_files = ["fonts.css", "book.css"]
+html_js_files = [("book.js", dict(defer="defer"))]
 pygments_style = "bookext.code_style.Light"
 pygments_dark_style = "bookext.code_style.Dark"
 """

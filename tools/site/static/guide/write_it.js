@@ -96,11 +96,16 @@
     for (const figure of figures) addNotice(figure, id, sentenceFor(figure));
   }
 
-  /** A name in the text or in a brief may link to a source page, which closes nothing. */
-  function findSourceLinks() {
-    for (const link of all('a[href*="source/"]:has(> code.sym)')) {
+  /**
+   * A source page closes nothing, so a link to it is disabled while its file has a closed answer.
+   * `goPath` is the file of etcd that the links open beside that page.
+   */
+  function findSourceLinks(links, goPath) {
+    for (const link of links) {
       const isTarget = (file) => link.hash.startsWith(`#${file.replace(/[\W_]/g, "-")}-L`);
-      const ids = Object.keys(fills).filter((id) => fills[id].files.some(isTarget));
+      const isShown = ({ files, twins }) =>
+        files.some(isTarget) || twins.some(([file]) => file === goPath);
+      const ids = Object.keys(fills).filter((id) => isShown(fills[id]));
       if (ids.length) sourceLinks.set(link, { href: link.getAttribute("href"), ids });
     }
   }
@@ -169,8 +174,10 @@
     notice?.focus({ preventScroll: true });
   }
 
-  /** Closes the Go twins among the rows of a file that the source pane has drawn. */
-  function closeTwins(path, rows) {
+  /** Closes the Go twins among the rows of a file that the source pane has drawn in `box`. */
+  function closeTwins(path, rows, box) {
+    for (const link of sourceLinks.keys()) if (!link.isConnected) sourceLinks.delete(link);
+    findSourceLinks(all(".etcd-ours", box), path);
     for (const [id, { twins }] of Object.entries(fills))
       for (const [, first, last] of twins.filter(([file]) => file === path)) {
         for (const row of rows.slice(first - 1, last)) row.dataset.answers = id;
@@ -219,7 +226,7 @@
   function start() {
     for (const [id, fill] of Object.entries(fills)) prepare(id, fill);
     markRepairs();
-    findSourceLinks();
+    findSourceLinks(all('a[href*="source/"]:has(> code.sym)'));
     if (Object.keys(fills).length || isOn()) addSwitch();
     watch(updateInPlace);
   }

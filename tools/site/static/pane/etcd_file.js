@@ -5,6 +5,7 @@
 
   const BLOCK_LINES = 30;
   const MIN_LINE_PX = 16;
+  const MIN_HEADED_LINES = 4; // fewer lines get a heading only if they have a note
   const COMMENT = /^<span class="c1">\x2f\x2f/;
   const ALIGNED = /\t| {6}|[^ \x2f] {2}|\|/; // a comment that is part of a table or a diagram
 
@@ -33,18 +34,38 @@
     return `<div ${attributes}>${tabs && `<i>${tabs}</i>`}${text}\n</div>`;
   }
 
-  /** Returns the links from some lines to the book. Each target opens beside the file. */
-  function note(path, { name, first, section, ours }) {
-    const link = ({ url, text }, root, label) =>
-      make("a", { href: new URL(url, root), search: `etcd=${path}:${first}`, title: text }, label);
-    return make(
+  /** Returns the heading of some lines, with links to the book. Each opens beside the file. */
+  function heading(path, { name, first, section, ours, page }) {
+    const link = ({ url, text }, root, label, className) => {
+      const search = `etcd=${path}:${first}`;
+      return make("a", { href: new URL(url, root), search, title: text, className }, label);
+    };
+    const toggle = ({ target }) => (target.ariaExpanded = box.classList.toggle("is-open"));
+    const note = make(
       "p",
       { className: "etcd-note" },
       make("b", { title: name }, name),
-      section ? link(section, edition, section.text) : "",
-      ours ? link(ours, site, _("Our C++")) : "",
+      section ? link(section, edition, section.text, "etcd-section") : "",
+      ours ? link(ours, site, _("Our C++"), "etcd-ours") : "",
+      page ? make("button", { onclick: toggle, ariaExpanded: false }, _("Commentary")) : "",
     );
+    const box = make("div", { className: "etcd-heading" }, note, page ? commentary(page) : "");
+    return box;
   }
+
+  /** Returns the lines of the declarations that no note covers, as notes that have only a name. */
+  function unexplained(declarations, notes) {
+    const gaps = declarations.flatMap(({ name, first, last }) => {
+      const inside = notes.filter((one) => one.first <= last && first <= one.last);
+      const starts = [first, ...inside.map((one) => one.last + 1)];
+      const ends = [...inside.map((one) => one.first - 1), last];
+      return starts.map((start, at) => ({ name, first: start, last: ends[at] }));
+    });
+    return gaps.filter(({ first, last }) => last - first + 1 >= MIN_HEADED_LINES);
+  }
+
+  const headingHeight = (element) =>
+    element?.closest(".etcd-part")?.firstElementChild.offsetHeight ?? 0;
 
   /** Returns a branch's commentary from its function's page. Backquotes enclose code. */
   function commentary({ url, text }) {
@@ -90,16 +111,12 @@
       this.code.addEventListener("scroll", () => this.#showVerdicts());
     }
 
-    /** The number of the first line in view, or 0 if no file is shown. */
+    /** The number of the first line that no heading covers, or 0 if no file is shown. */
     get top() {
-      const edge = this.code.getBoundingClientRect().top + this.#noteHeight + MIN_LINE_PX / 2;
-      const isBelow = (element) => element.getBoundingClientRect().bottom > edge;
+      const edge = this.code.getBoundingClientRect().top + MIN_LINE_PX / 2;
+      const isBelow = (one) => one.getBoundingClientRect().bottom > edge + headingHeight(one);
       const block = [...this.code.querySelectorAll(".etcd-block")].find(isBelow);
       return Number([...(block?.children ?? [])].find(isBelow)?.dataset.n ?? 0);
-    }
-
-    get #noteHeight() {
-      return this.code.querySelector(".etcd-note")?.offsetHeight ?? 0;
     }
 
     /**
@@ -135,10 +152,10 @@
       const { first } = this.#wanted;
       const marked = first >= top && this.#rows[first - 1]?.getBoundingClientRect();
       const line = marked && marked.top < this.code.getBoundingClientRect().bottom ? first : top;
-      const { older } = globalThis.BOOK_ETCD[this.#path];
-      const found = older?.find((one) => one.first <= line && line <= one.last);
-      const parts = found ? [make("b", {}, found.name), ...found.verdicts.map(verdict)] : [];
-      this.#older.replaceChildren(...parts);
+      const { declarations } = globalThis.BOOK_ETCD[this.#path];
+      const found = declarations.find((one) => one.first <= line && line <= one.last);
+      const verdicts = found?.verdicts.map(verdict) ?? [];
+      this.#older.replaceChildren(verdicts.length ? make("b", {}, found.name) : "", ...verdicts);
     }
 
     #say(...message) {
@@ -148,19 +165,19 @@
     }
 
     #draw(path) {
-      const { lines, credit, licence } = globalThis.BOOK_ETCD[path];
+      const { lines, declarations, credit, licence } = globalThis.BOOK_ETCD[path];
       this.#path = path;
       this.code.innerHTML = lines.map(row).join("");
       this.#rows = [...this.code.children];
-      for (const declaration of globalThis.BOOK_ETCD_NOTES?.[path] ?? []) {
-        const rows = this.#rows.slice(declaration.first - 1, declaration.last);
-        const group = make("div", {}, note(path, declaration));
-        if (declaration.page) group.append(commentary(declaration.page));
+      const notes = globalThis.BOOK_ETCD_NOTES?.[path] ?? [];
+      for (const note of [...notes, ...unexplained(declarations, notes)]) {
+        const rows = this.#rows.slice(note.first - 1, note.last);
+        const group = make("div", { className: "etcd-part" }, heading(path, note));
         rows[0].before(group);
         group.append(...rows);
       }
       wrapInBlocks(this.#rows);
-      globalThis.BOOK_WRITE_IT?.closeTwins(path, this.#rows);
+      globalThis.BOOK_WRITE_IT?.closeTwins(path, this.#rows, this.code);
       const licenceLink = make("a", { href: new URL(licence.url, site) }, licence.text);
       this.footer.replaceChildren(
         this.#older,
@@ -178,7 +195,7 @@
       else this.code.scrollTop = 0;
     }
 
-    /** Leaves a share of the free space above the rows, and at least the height of a note. */
+    /** Leaves a share of the free space above the rows, and at least room for their heading. */
     #scrollTo(rows, share) {
       // The nearby blocks need their true heights now, or the rows would move later.
       const nearby = Math.ceil(innerHeight / MIN_LINE_PX);
@@ -188,7 +205,8 @@
         line.parentElement.style.contentVisibility = "visible";
       const { top } = rows[0].getBoundingClientRect();
       const height = rows.at(-1).getBoundingClientRect().bottom - top;
-      const above = Math.max(this.#noteHeight, (this.code.clientHeight - height) * share);
+      const covered = headingHeight(rows[0]);
+      const above = covered + Math.max(0, (this.code.clientHeight - covered - height) * share);
       this.code.scrollTop += top - this.code.getBoundingClientRect().top - above;
     }
   };

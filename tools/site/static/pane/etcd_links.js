@@ -137,7 +137,7 @@
   function keepLine({ target }) {
     const { top } = file;
     if (!top) return;
-    const link = target.closest(".etcd-note a");
+    const link = target.closest(".etcd-note a[href]");
     if (link || top !== history.state?.top)
       history.replaceState({ top, leftByNote: Boolean(link) }, "");
     if (link) link.search = `${link.search.split("&")[0]}&top=${top}`;
@@ -159,6 +159,14 @@
     if (!link || hasModifier(event) || !placeOf(link)) return;
     event.preventDefault();
     enter(link);
+  });
+  // The browser would load this page again for another query. Once the address equals the link's,
+  // the browser only scrolls to the link's section.
+  document.addEventListener("click", (event) => {
+    const link = event.target.closest("a[href*='?etcd='][href*='#']");
+    if (link?.pathname !== location.pathname || hasModifier(event)) return;
+    if (link.href !== location.href) history.pushState(null, "", link.href);
+    showAddressed();
   });
   body.addEventListener("keydown", (event) => {
     const distance = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
