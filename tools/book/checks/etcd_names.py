@@ -10,9 +10,17 @@ from pathlib import Path
 from book.checks.outcome import Context, Outcome, broken, of_errors
 from book.common.paths import ROOT
 from book.common.terminal import warn
-from book.etcd_source import checkouts, declarations, older, ranges, references, source
+from book.etcd_source import (
+    checkouts,
+    declarations,
+    older,
+    ranges,
+    references,
+    source,
+    type_checker,
+)
 from weave.errors import WeaveError
-from weave.etcd import facts, origins, symptoms
+from weave.etcd import facts, names, origins, symptoms
 from weave.lint import literals
 from weave.pages import rst
 from weave.story import load
@@ -27,8 +35,8 @@ def check(context: Context) -> Outcome:
     if checkouts.mode() == "off" and not context.named:
         return verify(ROOT, stated, None, linked, note=f"Compared with {facts.RECORD} only.")
     try:
-        program = source.parser()
-        etcd = source.Source(checkouts.pinned(), program)
+        program, repositories = source.parser(), checkouts.pinned()
+        etcd = source.Source(repositories, program, type_checker.cached(repositories))
     except checkouts.Unavailable as reason:
         if context.rewrite:
             return broken(f"cannot verify the pages against etcd's source: {reason}")
@@ -68,6 +76,8 @@ def verify(
     rows = ranges.recorded(root)
     if etcd:
         rows = ranges.compared(rows, {one.link for one in linked}, etcd.repositories)
+    if rewrite and etcd:
+        names.record(root, etcd.names)
     if rewrite:
         true = [fact for fact, problem in problems.items() if not problem]
         facts.record(root, map(str, [*true, *rows]))
@@ -77,9 +87,20 @@ def verify(
         for fact, problem in problems.items()
         if problem or (recorded and str(fact) not in recorded)
     ]
+    errors += _record_of_names_errors(root, etcd)
     errors += symptoms.duplicates(symptoms.in_book(root))
     errors += ranges.errors(linked, ranges.recorded(root), rows)
     if not recorded:
         errors.append(f"{facts.RECORD} is not for the pinned commits; run {facts.REWRITE}")
     total = len(problems) + len(linked) if recorded or etcd else len(errors)
     return of_errors(total, errors, "\n".join([*errors, note]).strip())
+
+
+def _record_of_names_errors(root: Path, etcd: source.Source | None) -> list[str]:
+    try:
+        recorded = names.recorded(root)
+    except WeaveError as error:
+        return [str(error)]
+    if etcd and list(names.rows(recorded)) != list(names.rows(etcd.names)):
+        return [f"{names.RECORD} is out of date; run {facts.REWRITE}"]
+    return []

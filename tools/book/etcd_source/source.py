@@ -1,7 +1,6 @@
 """Verifies facts against etcd's source.
 
-Go's own parser finds the functions and their calls. Calls are matched by name, without type
-information, so a call through an interface counts as a call of every method with that name.
+Go's parser finds the functions of any file, and its type checker resolves the calls.
 """
 
 import json
@@ -19,6 +18,8 @@ from book.etcd_source.checkouts import Unavailable
 from book.lab.conformance import peers
 from weave.etcd import links, origins
 from weave.etcd.facts import Fact
+from weave.etcd.listing import NOT_CODE
+from weave.etcd.names import Declaration, Names
 
 SEARCHED = (".go", ".proto", ".tla", ".txt")  # files in which a name may occur
 MESSAGE_TYPE = re.compile(r"\bMsg[A-Z]\w+")  # etcd formats it into a log line
@@ -35,7 +36,6 @@ class Function:
     name: str
     first: int
     last: int
-    calls: list[str]
 
 
 def parser() -> Path:
@@ -53,10 +53,14 @@ def parser() -> Path:
 
 
 class Source:
-    """The repositories, by their keys in `links.PINNED`, and the program that `parser` built."""
+    """The repositories, by their keys in `links.PINNED`, the program that `parser` built, and the
+    names that the type checker has resolved."""
 
-    def __init__(self, repositories: dict[str, Path], program: Path) -> None:
+    def __init__(
+        self, repositories: dict[str, Path], program: Path, names: Names | None = None
+    ) -> None:
         self.repositories, self.program = repositories, program
+        self.names = names or Names((), ())
         self._functions: dict[Path, list[Function]] = {}
 
     def problem(self, fact: Fact) -> str:
@@ -105,7 +109,7 @@ class Source:
                 return f"{link} has no `{part}`; link the emitting line, and write … for a value"
         return ""
 
-    def _function_problem(self, path: Path, link: links.Link, name: str, callee: str = "") -> str:
+    def _function_problem(self, path: Path, link: links.Link, name: str, *callee: str) -> str:
         functions = self.functions(path)[path]
         function = next((f for f in functions if f.name == name), None)
         if not function:
@@ -113,9 +117,27 @@ class Source:
             return f"{link.path} declares no {name}" + (f"; it has {near[0]}" if near else "")
         if not function.first <= link.first <= link.last <= function.last:
             return f"{name} is in lines {function.first} to {function.last}, not at {link}"
-        if callee and callee not in function.calls:
-            return f"{name} does not call {callee} directly"
+        if callee and not self._calls(
+            links.Link(link.path, function.first, function.last), *callee
+        ):
+            return f"{name} does not call {callee[0]} directly"
         return ""
+
+    def _calls(self, caller: links.Link, name: str, path: str = "") -> bool:
+        """Whether the lines name the function in `path`, or a method that it implements.
+
+        Without a path, `name` is a value that holds the function. Only the spelling is compared
+        in that case, and in tests and tools."""
+        callee = self.names.find(path, name)
+        if callee and caller.path in self.names.paths:
+            # Build tags may select another file of the package, so the file is not compared.
+            wanted = set(map(_in_package, (callee, *self.names.implemented_by(callee))))
+            return any(
+                _in_package(use.written) in wanted and caller.first <= use.line <= caller.last
+                for use in self.names.uses_in(caller.path)
+            )
+        code = NOT_CODE.sub("", "\n".join(ranges.lines(self.repositories, caller)))
+        return bool(re.search(rf"\b{name.rpartition('.')[2]}(\[\w+\])?\(", code))
 
     def functions(self, *paths: Path) -> dict[Path, list[Function]]:
         """Returns the functions of each file. One run of the parser reads all the new files."""
@@ -147,6 +169,10 @@ class Source:
     @cached_property
     def _tests(self) -> str:
         return "\n".join(map(_text, self.repositories["raft"].rglob("*_test.go")))
+
+
+def _in_package(declaration: Declaration) -> Path:
+    return Path(declaration.path).with_name(declaration.name)
 
 
 def _text(path: Path) -> str:

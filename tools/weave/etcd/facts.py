@@ -31,7 +31,8 @@ class Fact:
 
     link TARGET NAME…            the file or its lines exist and contain the names
     function TARGET NAME         the line is inside the function of this name
-    call TARGET NAME CALLEE      that function contains a call of CALLEE
+    call TARGET NAME CALLEE FILE that function calls CALLEE of FILE, perhaps through an interface
+    call TARGET NAME VALUE       that function calls a value with this name
     message TARGET TEXT          the lines' strings or errors contain the fixed parts of TEXT
     test NAME                    etcd-io/raft has a test whose name starts like this
     name NAME                    the identifier occurs in the source
@@ -74,8 +75,8 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
     for step in steps(page):
         yield Fact(("function", str(step.link), step.function), file, step.line)
         if caller := step.caller:
-            callee = step.via or step.function.rpartition(".")[2]
-            yield Fact(("call", str(caller.link), caller.function, callee), file, step.line)
+            callee = [step.via] if step.via else [step.function, step.link.path]
+            yield Fact(("call", str(caller.link), caller.function, *callee), file, step.line)
 
 
 def with_source(paragraph: nodes.Element) -> Iterator[tuple[str, nodes.Node | None]]:

@@ -1,5 +1,5 @@
-// Prints, as JSON, the functions that each Go file on the command line declares: their names,
-// their lines, and the names of the functions that they call.
+// Prints, as JSON, the functions that each Go file on the command line declares: their names
+// and their lines. It needs no other file, so it also reads tests and older releases.
 package main
 
 import (
@@ -12,10 +12,9 @@ import (
 )
 
 type function struct {
-	Name  string   `json:"name"` // "Receiver.method" or "function"
-	First int      `json:"first"`
-	Last  int      `json:"last"`
-	Calls []string `json:"calls"`
+	Name  string `json:"name"` // "Receiver.method" or "function"
+	First int    `json:"first"`
+	Last  int    `json:"last"`
 }
 
 // lastName returns the identifier that an expression ends in: "f" for a.b.f, *f or f[T].
@@ -40,17 +39,10 @@ func describe(files *token.FileSet, declaration *ast.FuncDecl) function {
 		Name:  declaration.Name.Name,
 		First: files.Position(declaration.Pos()).Line,
 		Last:  files.Position(declaration.End()).Line,
-		Calls: []string{},
 	}
 	if declaration.Recv != nil {
 		f.Name = lastName(declaration.Recv.List[0].Type) + "." + f.Name
 	}
-	ast.Inspect(declaration, func(node ast.Node) bool {
-		if call, ok := node.(*ast.CallExpr); ok {
-			f.Calls = append(f.Calls, lastName(call.Fun))
-		}
-		return true
-	})
 	return f
 }
 

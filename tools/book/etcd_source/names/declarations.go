@@ -5,7 +5,6 @@ import (
 	"go/ast"
 	"go/token"
 	"go/types"
-	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/packages"
@@ -158,18 +157,27 @@ func implementations(loaded []*packages.Package) map[token.Pos][]place {
 			}
 		}
 	}
-	found := map[token.Pos][]place{}
+	receivers := map[types.Object][]types.Object{}
 	for _, contract := range interfaces {
 		for _, candidate := range candidates {
 			if !types.Implements(candidate, contract) {
 				continue
 			}
 			for method := range contract.ExplicitMethods() {
-				// A struct that embeds the interface only passes the call on.
 				object, _, _ := types.LookupFieldOrMethod(candidate, true, method.Pkg(), method.Name())
-				at, known := placeOf(object.Pos()), found[method.Pos()]
-				if kindOf(object) == "method" && !slices.Contains(known, at) {
-					found[method.Pos()] = append(known, at)
+				receivers[method] = append(receivers[method], object)
+			}
+		}
+	}
+	found := map[token.Pos][]place{}
+	for method := range receivers {
+		// A struct that embeds another interface passes the call on to that one's implementations.
+		seen := map[types.Object]bool{}
+		for queue := []types.Object{method}; len(queue) > 0; queue = queue[1:] {
+			if next := queue[0]; !seen[next] {
+				seen[next], queue = true, append(queue, receivers[next]...)
+				if kindOf(next) == "method" {
+					found[method.Pos()] = append(found[method.Pos()], placeOf(next.Pos()))
 				}
 			}
 		}
