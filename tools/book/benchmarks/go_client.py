@@ -15,7 +15,10 @@ from book.packing import packages
 
 CURRENT_ETCD = "3.7"
 OURS = "raftetcd"
-RELEASES = {each[:8]: each for each in (older.SECOND, older.THIRD, older.ELEVENTH, older.TWELFTH)}
+RELEASES = {
+    each[:8]: each
+    for each in (older.SECOND, older.THIRD, older.COMMITS["1.7.0"], older.COMMITS["1.8.0"])
+}
 GO_REMEDY = "install a current Go, and let it reach a module proxy"
 
 

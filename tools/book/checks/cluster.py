@@ -107,9 +107,9 @@ def release_update_check(_: Context) -> Outcome:
         found = release_update.verify_release(old, new, opener, commit != older.SECOND)
         if commit == older.FOURTH:
             found += release_update.verify_fourth_release(old, new, opener)
-        if commit == older.SIXTH and localhost.is_available():
+        if commit == older.COMMITS["1.2.0"] and localhost.is_available():
             found += release_update.verify_localhost(old, new, opener)
-        elif commit == older.SIXTH:
+        elif commit == older.COMMITS["1.2.0"]:
             outcome.skip_test(f"{name} at localhost: needs the address ::1 and `unshare -rm`")
         problems += [f"{commit[:8]}: {problem}" for problem in found]
     outcome.passed, outcome.failed = 0 if problems else len(runs), len(problems)

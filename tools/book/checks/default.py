@@ -11,6 +11,7 @@ from book.checks import (
     exercises,
     lecture,
     pages,
+    pinned,
     scenes,
     state_pictures,
     stories,
@@ -101,6 +102,13 @@ def _other_checks(story: Story) -> list[Check]:
             TREE + WEAVE + ("exercises",),
             after=("coverage",),  # which fills the symbol index
             tools="excerpts",
+        ),
+        _test(
+            "pinned",
+            "the files that decide marks are those of the release whose number the book has",
+            pinned.check,
+            (*TREE, *WEAVE, "exercises", "tools/book"),
+            tools="none",
         ),
         _test(
             "syllabi",

@@ -77,7 +77,7 @@ def every_stage(_: Context) -> Outcome:
 
 def released_trees(_: Context) -> Outcome:
     """Runs trees that the tools of earlier releases have created."""
-    commits = older.SINCE_SECOND[older.SINCE_SECOND.index(older.SIXTH) :]
+    commits = older.SINCE_SECOND[older.SINCE_SECOND.index(older.COMMITS["1.2.0"]) :]
     return combined(
         _released(commit, stage) for commit in commits for stage in ("ELECTION", "COMMIT", "READY")
     )

@@ -174,7 +174,7 @@ def own_mark(
         metavar="RELEASE",
         show_default=False,
         help="Grade with the tests of this release, and give no mark to a tree of another release. "
-        "Default: the tree's release, or 1.8.0 with --submissions.",
+        "Required with --submissions. Default: the tree's release.",
     ),
     baseline: str | None = typer.Option(
         None,
@@ -240,7 +240,7 @@ def own_mark(
     if submissions:
         from book.project import batch
 
-        batch.mark(submissions, stage, first, seeds, out, start, chosen or checkouts.UNRECORDED)
+        batch.mark(submissions, stage, first, seeds, out, start, chosen)
     elif seed:
         raise typer.Exit(not commands.replay(directory, stage, first, seed, chosen))
     else:

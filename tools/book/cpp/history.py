@@ -10,8 +10,6 @@ from book.common.paths import BUILD, ROOT
 from weave.locks import exclusive
 from weave.story import STORY
 
-# The last commit of each earlier release whose tests can grade a tree of `./book own`.
-COMMITS = {"1.8.0": "ba1bb8dbe0ba9550189d082971a7ed44da96720c"}
 # The first two releases list chapters that had no stage yet, which weave.story rejects.
 PLANNED_CHAPTER = re.compile(r"\[\[part\.chapter\]\]\n(?:\w.*\n)*planned = .*")
 

@@ -218,7 +218,7 @@ def run(names: list[str], form: str, out: Path | None, hidden: Path | None) -> N
 def release_advice(file: str) -> str:
     return (
         f"The tests and the partial credit are those of release {releases.DEFAULT}. For a new "
-        f'class, put `release = "{releases.current()}"` at the top of {file}.'
+        f'class, put `release = "{releases.newest()}"` at the top of {file}.'
     )
 
 

@@ -28,7 +28,8 @@ def parsed(text: str) -> dict[str, Any]:
 def release(text: str, location: str) -> releases.Release:
     """Reads the value of `release`. `location` begins the message of a Refusal."""
     start, current = f"{location}`release` is {text!r}", releases.current()
-    remedy = f'write "{current}" for a new class, or remove the key to grade as {releases.DEFAULT}'
+    newest = releases.newest()
+    remedy = f'write "{newest}" for a new class, or remove the key to grade as {releases.DEFAULT}'
     try:
         found = releases.parse(text)
     except ValueError:

@@ -89,7 +89,7 @@ def failing_with_full_marks(course: Course, name: str, grades: list[Grade]) -> I
         factor = course.late_factor(course.days_late(name, item), course.budget(name))
         if 0 < each.score == plain(each.max_points * factor):
             problem = f"{each.name} fails, but gets full marks, as in release {releases.DEFAULT}"
-            remedy = f'keep the mark; for a new class, set release = "{releases.current()}"'
+            remedy = f'keep the mark; for a new class, set release = "{releases.newest()}"'
             yield Concern(name, problem, remedy, withholds=False)
 
 

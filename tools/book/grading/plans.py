@@ -45,7 +45,7 @@ def write(name: str, directory: Path) -> None:
         "that combines them."
     )
     terminal.line(
-        f'The files set `release = "{releases.current()}"`, which affects marks. For a class that '
+        f'The files set `release = "{releases.newest()}"`, which affects marks. For a class that '
         "has begun, copy that key from its files, or delete it if they have none."
     )
     terminal.line(f"Next: ./book handout {typed(directory / next(iter(generated)))} students")
@@ -122,7 +122,7 @@ def _text(
 ) -> str:
     has_project = any(each.kind == milestones.KIND for each in exercises)
     head = f'title = "{title}"\nchapters = {json.dumps(chapters)}\n'
-    head += f'release = "{releases.current()}"  # selects the tests; keep it all term\n{RULES}'
+    head += f'release = "{releases.newest()}"  # selects the tests; keep it all term\n{RULES}'
     if later:
         head += "# The handout also withholds the answers to these exercises of other sheets.\n"
         head += f"later = {json.dumps([each.id for each in later], indent=2)}\n"

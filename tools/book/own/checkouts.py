@@ -1,6 +1,7 @@
 """The book's files at one release, from which a tree gets its code and its tests.
 
-The current release is the book's own folder, and an earlier release comes from the git history.
+A release that is named, or is not the current one, comes from the commit to which it is pinned.
+Only trees that follow the book use the working copy, which may change until its number is pinned.
 Tested by tools/book/tests/own/test_releases.py.
 """
 
@@ -23,6 +24,10 @@ UNRECORDED = Release(1, 8, 0)
 
 class MissingHistory(Refusal):
     """This clone of the book lacks the commit of a release."""
+
+
+class Unpinned(Refusal):
+    """No commit belongs to a release's number, which the book had only between two releases."""
 
 
 @dataclass(frozen=True)
@@ -63,37 +68,63 @@ class Checkout:
 CURRENT = Checkout(releases.current(), ROOT)
 
 
+def pinned_releases() -> list[Release]:
+    """Returns the releases that --release can name, the oldest first."""
+    return sorted(release for release in releases.pins() if release >= UNRECORDED)
+
+
 def known() -> list[Release]:
-    """Returns the releases that a tree can use, the oldest first."""
-    return sorted({*map(releases.parse, history.COMMITS), CURRENT.release})
+    """Returns the releases whose tests the book has, the oldest first."""
+    return sorted({*pinned_releases(), CURRENT.release})
+
+
+def parsed(text: str) -> Release:
+    """Reads the number of a release that is not newer than the book."""
+    try:
+        release = releases.parse(text)
+    except ValueError:
+        raise Refusal(f"{text!r} is not a release", _use_pinned()) from None
+    if release > CURRENT.release:
+        raise Refusal(f"this book is release {CURRENT.release}, not {release}", "update the book")
+    return release
 
 
 def named(text: str) -> Release:
     """Reads the value of the option --release."""
-    remedy = f"use {' or '.join(map(str, known()))}"
-    try:
-        release = releases.parse(text)
-    except ValueError:
-        raise Refusal(f"{text!r} is not a release", remedy) from None
-    if release > CURRENT.release:
-        raise Refusal(f"this book is release {CURRENT.release}, not {release}", "update the book")
-    if release not in known():
-        note = f"; the tests of {UNRECORDED} also grade older trees" * (release < UNRECORDED)
-        raise Refusal(f"the book keeps no tests of release {release}", remedy + note)
+    release = parsed(text)
+    _commit(release)
     return release
 
 
-def of(release: Release) -> Checkout:
-    """`release` must be one of `known()`."""
-    if release == CURRENT.release:
-        return CURRENT
-    commit = history.COMMITS[str(release)]
+def pinned(release: Release) -> Checkout:
+    """Returns the files of the release's commit, even if the book still has that number."""
+    commit = _commit(release)
     if not (root := history.source(commit)):
         raise MissingHistory(
             f"this copy of the book lacks the history of release {release} (commit {commit[:8]})",
             "run git fetch --unshallow in the book's folder, or clone the book with git",
         )
     return Checkout(release, root)
+
+
+def of(release: Release, is_fixed: bool = False) -> Checkout:
+    """Returns the book at a tree's release."""
+    return CURRENT if release == CURRENT.release and not is_fixed else pinned(release)
+
+
+def _commit(release: Release) -> str:
+    if release < UNRECORDED:
+        remedy = f"{_use_pinned()}; the tests of {UNRECORDED} also grade older trees"
+        raise Unpinned(f"the book keeps no tests of release {release}", remedy)
+    if release not in releases.pins():
+        raise Unpinned(
+            f"{release} has not been released, so its tests are not fixed", _use_pinned()
+        )
+    return releases.pins()[release]
+
+
+def _use_pinned() -> str:
+    return f"use {' or '.join(map(str, pinned_releases()))}"
 
 
 @cache

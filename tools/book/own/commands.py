@@ -13,6 +13,7 @@ from book.cpp.stage_trees import require_empty
 from book.exercises import workspace
 from book.exercises.judge import Verdict
 from book.own import checkouts, cluster, folder, layout, report, run_tests, steps, stubbing, symbols
+from book.own.checkouts import CURRENT
 from book.own.folder import Folder
 from book.own.merge import is_written
 from book.own.suspects import Search
@@ -22,7 +23,7 @@ from weave.trees.emit import SOURCES
 
 
 def start(path: Path, name: str, essentials: bool = False, release: str | None = None) -> None:
-    fixed = None if release is None else checkouts.named(release)
+    checkout = CURRENT if release is None else checkouts.pinned(checkouts.parsed(release))
     stages = story.load().stages[1:]  # the first stage has no functions to write
     wanted = name.strip().upper().replace("-", "_") or stages[0].name
     chosen = next((stage for stage in stages if stage.name == wanted), None)
@@ -31,7 +32,7 @@ def start(path: Path, name: str, essentials: bool = False, release: str | None =
         raise Refusal(f"cannot start a tree at stage {name}", did_you_mean(wanted, known))
     require_empty(path)
     with terminal.Step(f"Writing stage {chosen} with function stubs"):
-        own, changes = steps.begin(path, chosen, essentials, fixed)
+        own, changes = steps.begin(path, chosen, essentials, checkout)
         folder.remember(path)
     terminal.line()
     terminal.line(f"{own.chapter}: {changes.stubs} functions are yours to write.", "bold")

@@ -16,7 +16,7 @@ from book.cpp import compile_commands
 from book.exercises import workspace
 from book.exercises.releases import Release
 from book.own import checkouts, layout, passages, relocation, stubbing
-from book.own.checkouts import CURRENT, UNRECORDED, Checkout, MissingHistory
+from book.own.checkouts import CURRENT, UNRECORDED, Checkout, MissingHistory, Unpinned
 from weave import story
 from weave.files import write_if_changed
 from weave.story import Stage
@@ -44,16 +44,20 @@ class Folder:
     @property
     def checkout(self) -> Checkout:
         """The book at the tree's release. The tree has its own copy of that release's code and
-        tests, so without the history the current book can stand in for everything but a mark."""
+        tests, so without its commit the current book can stand in for everything but a mark."""
         try:
-            return checkouts.of(self.release)
-        except MissingHistory:
+            return checkouts.of(self.release, self.is_fixed)
+        except MissingHistory, Unpinned:
             return CURRENT
 
     @property
     def target(self) -> Checkout:
         """The book from which `update` and `next` take their files."""
-        return checkouts.of(self.release) if self.is_fixed else CURRENT
+        try:
+            return checkouts.pinned(self.release) if self.is_fixed else CURRENT
+        except Unpinned as error:
+            remedy = f'update the book, or set "fixed" to false in {shown(self.path / STATE)}'
+            raise Unpinned(error.message, remedy) from None
 
     @property
     def chapter(self) -> str:
@@ -81,7 +85,7 @@ class Folder:
         recorded = {path: text for path, text in self.book().items() if path != "README.md"}
         try:
             return self.release != self.target.release or recorded != self.target.tree(self.stage)
-        except MissingHistory:
+        except MissingHistory, Unpinned:
             return False
 
     def missing(self) -> list[str]:
@@ -228,7 +232,7 @@ def _release(state: dict[str, Any], file: str) -> Release:
     if state["format"] != FORMAT:
         return UNRECORDED
     try:
-        return checkouts.named(str(state.get("release", "")))
+        return checkouts.parsed(str(state.get("release", "")))
     except Refusal as refusal:
         message = f"{file} has an unusable release: {refusal.message}"
         raise Refusal(message, refusal.remedy) from None

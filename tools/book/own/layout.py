@@ -12,6 +12,11 @@ def equal_ignoring_whitespace(one: str, other: str) -> bool:
     return one == other or _without_white_space(one) == _without_white_space(other)
 
 
+def squeezed(text: str) -> str:
+    """Removes what an editor changes when it reformats code or wraps comments."""
+    return "".join(text.split()).replace("/", "")
+
+
 def restore_formatting(before: str, yours: str) -> str:
     """Returns `yours` with the formatting of `before` wherever only white space differs."""
     if equal_ignoring_whitespace(yours, before):

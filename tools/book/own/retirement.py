@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 
 from book.exercises import workspace
-from book.own import stubbing
+from book.own import layout, stubbing
 from book.own.bodies import by_name
 from book.own.folder import Folder
 from book.own.merge import is_written
@@ -41,8 +41,8 @@ def files_that_lose_text(
         if text not in (book.get(path), merged.get(path)):
             lines += _lines(path, text, book.get(path, ""))
         paths = {path, *(move.target for move in moves)} if lines else ()
-        result = _squeezed("".join(merged.get(each, "") for each in paths))
-        if any(_squeezed(line) not in result for line in lines):
+        result = layout.squeezed("".join(merged.get(each, "") for each in paths))
+        if any(layout.squeezed(line) not in result for line in lines):
             found.add(path)
     return found
 
@@ -58,10 +58,5 @@ def _lines(path: str, text: str, book: str) -> Iterator[str]:
         for key, one in written.items():
             if is_written(one.body, old.get(key)):
                 yield from one.body.splitlines()
-    original = _squeezed(book)
-    yield from (line for line in text.splitlines() if _squeezed(line) not in original)
-
-
-def _squeezed(text: str) -> str:
-    """Removes what an editor changes when it reformats code or wraps comments."""
-    return "".join(text.split()).replace("/", "")
+    original = layout.squeezed(book)
+    yield from (line for line in text.splitlines() if layout.squeezed(line) not in original)

@@ -9,7 +9,7 @@ from book.common.paths import shown
 from book.common.refusal import Refusal
 from book.exercises import assistants, workspace
 from book.exercises.releases import Release
-from book.own import checkouts, essentials, moved_functions, notes, retirement, stubbing
+from book.own import essentials, moved_functions, notes, retirement, stubbing
 from book.own.checkouts import CURRENT, Checkout
 from book.own.folder import Folder
 from book.own.merge import Merged, merge
@@ -77,12 +77,13 @@ def supplied_names(stage: Stage, checkout: Checkout) -> list[str]:
 
 
 def begin(
-    path: Path, stage: Stage, only_essentials: bool = False, fixed: Release | None = None
+    path: Path, stage: Stage, only_essentials: bool = False, checkout: Checkout = CURRENT
 ) -> tuple[Folder, Changes]:
-    """Creates a tree that stays at the release `fixed`, or else follows the current book."""
-    checkout = checkouts.of(fixed) if fixed else CURRENT
+    """Creates a tree that follows the current book, or stays at the release of another checkout."""
     files = handed_out(stage, only_essentials, checkout)
-    folder = Folder(path, stage, [], only_essentials, checkout.release, is_fixed=bool(fixed))
+    folder = Folder(
+        path, stage, [], only_essentials, checkout.release, is_fixed=checkout != CURRENT
+    )
     workspace.write(path, extra_files(checkout) | files)
     folder.save(checkout.tree(stage))
     return folder, Changes(folder.release, count(files.values()), len(files))

@@ -7,9 +7,9 @@ from pathlib import Path
 
 from book.common import terminal
 from book.common.refusal import Refusal
-from book.exercises.releases import Release
 from book.grading.sandbox import Sandbox
-from book.own import checkouts, steps
+from book.own import steps
+from book.own.checkouts import CURRENT, Checkout
 from book.project import building, handed_in, marking, milestone
 from book.project.marking import POINTS
 from weave.files import write_if_changed
@@ -24,23 +24,21 @@ class Start:
     stage: Stage
     essentials: bool
 
-    def untouched_tree(
-        self, last: Stage, release: Release = checkouts.CURRENT.release
-    ) -> handed_in.Tree:
+    def untouched_tree(self, last: Stage, checkout: Checkout = CURRENT) -> handed_in.Tree:
         """Returns the tree of a student who starts here and advances to `last` without writing."""
         if self.stage.number > last.number:
             raise Refusal(
                 f"{self.stage} comes after {last}", "give --baseline the milestone's first stage"
             )
         with tempfile.TemporaryDirectory(prefix="book-") as scratch:
-            own, _ = steps.begin(Path(scratch), self.stage, self.essentials, release)
+            own, _ = steps.begin(Path(scratch), self.stage, self.essentials, checkout)
             while own.stage.number < last.number:
                 steps.advance(own)
-            return handed_in.read_tree(own.path, last, release)
+            return handed_in.read_tree(own.path, last, own.release if own.is_fixed else None)
 
     def points(self, assignment: milestone.Milestone, box: Sandbox) -> float:
         """Grades the untouched tree, or returns the result of an earlier run."""
-        untouched = self.untouched_tree(assignment.stage, assignment.checkout.release)
+        untouched = self.untouched_tree(assignment.stage, assignment.checkout)
         name = f"baseline-{marking.inputs_digest(untouched, assignment, box)[:16]}"
         tree, cache_file = building.BUILD_DIR / name, building.BUILD_DIR / f"{name}.txt"
         title = f"Grading an untouched tree that starts at {self.stage}"

@@ -12,6 +12,7 @@ from pathlib import Path
 from book.common import saved, spreadsheets, terminal
 from book.common.paths import shown
 from book.common.refusal import Refusal
+from book.exercises import releases
 from book.exercises.releases import Release
 from book.grading import copies, review, submissions
 from book.grading.invalid_submission import InvalidSubmission
@@ -50,11 +51,18 @@ def mark(
     seeds: str,
     out: Path | None,
     start: baseline.Start | None = None,
-    release: Release = checkouts.UNRECORDED,
+    release: Release | None = None,
 ) -> None:
     """Grades with the tests of `release`, which no submission can influence."""
     if not stage:
         raise Refusal("--submissions requires --stage", "add it, such as --stage ELECTION")
+    if not release:
+        raise Refusal(
+            "--submissions requires --release",
+            "add the release that ./book own status names in the students' trees, such as "
+            f"--release {releases.newest()}, or {checkouts.UNRECORDED} for a class that began "
+            "before 1.9.0",
+        )
     assignment = milestone.for_stage(milestone.named(stage), first, seeds)
     found = submissions.find(directory)
     to_review = Review()
@@ -76,7 +84,7 @@ def mark(
     terminal.line(f"Tests: release {release}")
     untouched = None
     try:
-        assignment = replace(assignment, checkout=checkouts.of(release))
+        assignment = replace(assignment, checkout=checkouts.pinned(release))
         untouched = start.points(assignment, box) if start else None
     except MissingHistory as missing:
         to_review.add(Concern("", missing.message, missing.remedy))
@@ -136,7 +144,7 @@ def _result(
                 return cached
         with marking.grader(assignment, student_tree, tree, box, step) as grader:
             got = grader.grade()
-    except (handed_in.OtherRelease, MissingHistory) as error:
+    except (handed_in.OtherStage, handed_in.OtherRelease, MissingHistory) as error:
         if not to_review.withholding(submission.name):
             to_review.add(Concern(submission.name, error.message, error.remedy))
         return Result([], f"{error}\n")
@@ -155,8 +163,8 @@ def _tree(
     """The student's tree. Adds a concern unless the uploads contain exactly one version of it,
     which is readable, at the right stage and of the right release."""
 
-    def add_concern(problem: str, remedy: str, withholds: bool = True) -> None:
-        to_review.add(Concern(submission.name, problem, remedy, withholds))
+    def add_concern(problem: str, remedy: str) -> None:
+        to_review.add(Concern(submission.name, problem, remedy))
 
     versions: dict[str, handed_in.Tree | InvalidSubmission] = {}
     with copies.opened(submission) as work:
@@ -185,8 +193,7 @@ def _tree(
         add_concern(f"contains more than one source tree: {labels}", copies.KEEP_ONE)
     first = next(iter(versions.values()))
     if isinstance(first, InvalidSubmission):
-        withholds = not isinstance(first, handed_in.OtherStage)
-        add_concern(saved.printable(first.message), first.remedy, withholds)
+        add_concern(saved.printable(first.message), first.remedy)
         raise first
     return first
 

@@ -15,7 +15,7 @@ from book.grading import archives, submissions
 from book.grading.invalid_submission import InvalidSubmission
 from book.own import checkouts, folder, layout, stubbing
 from book.own.checkouts import Checkout
-from book.project import milestone
+from book.project import milestone, stage_of_files
 from weave.lint.rooms import room_of
 from weave.story import STORY, Stage
 
@@ -98,20 +98,14 @@ def is_tree(path: Path) -> bool:
 def read_tree(root: Path, stage: Stage | None, release: Release | None = None) -> Tree:
     given: list[str] = []
     essentials = recorded = None
+    is_fixed = release is not None
     # The state file is optional, because archives and git repositories often omit .own/.
     if (root / folder.STATE).is_file():
         state = _state(root)
-        recorded = state.release
         if stage and stage.name != state.stage.name:
-            behind = state.stage.number < stage.number
-            remedy = (
-                "advance it with ./book own next" if behind else f"submit it as it was at {stage}"
-            )
-            raise OtherStage(
-                f"the tree is at stage {state.stage}, but stage {stage} is being graded", remedy
-            )
+            raise _other_stage("the tree is at", state.stage, stage)
         stage, given = state.stage, [*([ESSENTIALS] if state.essentials else []), *state.given]
-        essentials = state.essentials
+        essentials, recorded, is_fixed = state.essentials, state.release, is_fixed or state.is_fixed
     if stage is None:
         raise InvalidSubmission(
             f"the tree has no {folder.STATE}, so its stage is unknown",
@@ -121,30 +115,49 @@ def read_tree(root: Path, stage: Stage | None, release: Release | None = None) -
     if recorded:
         # A student may update a tree, but must not get an earlier release's tests by an edit.
         candidates = [each for each in checkouts.known() if each >= recorded]
-        found = _closest_release(files, stage, candidates)
-        subject = "belongs to" if found == recorded else f"records {recorded}, but resembles"
     else:
         candidates = [release or checkouts.UNRECORDED, *checkouts.known()]
-        found = _closest_release(files, stage, candidates)
+    pinned = checkouts.pinned_releases() if is_fixed else []
+    found = _closest(files, stage, [checkouts.of(each, each in pinned) for each in candidates])
+    if release and found.release != release:
+        raise _other_release(found.release, release, recorded)
+    tree = _with_current_paths(Tree(found, stage, files, given, essentials))
+    other = stage_of_files.later_stage(tree.files, stage, found)
+    if not recorded:
+        other = other or stage_of_files.earlier_stage(tree.files, stage, found)
+    if other:
+        raise _other_stage("the tree has the sources of", other, stage)
+    return tree
+
+
+def _other_stage(subject: str, found: Stage, wanted: Stage) -> OtherStage:
+    is_behind = found.number < wanted.number
+    return OtherStage(
+        f"{subject} stage {found}, but stage {wanted} is being graded",
+        "advance it with ./book own next" if is_behind else f"submit it as it was at {wanted}",
+    )
+
+
+def _other_release(found: Release, wanted: Release, recorded: Release | None) -> OtherRelease:
+    subject = "belongs to"
+    if not recorded:
         subject = f"has no {folder.STATE}, and resembles"
-    _require_release(found, release, f"the tree {subject}")
-    return _with_current_paths(Tree(checkouts.of(found), stage, files, given, essentials))
+    elif found != recorded:
+        subject = f"records {recorded}, but resembles"
+    remedy = f"grade it with --release {found}"
+    if found not in checkouts.pinned_releases():
+        remedy = "grade it alone, without --submissions and --release"
+    elif found < wanted == checkouts.CURRENT.release:
+        remedy += ", or run ./book own update in the tree"
+    message = f"the tree {subject} release {found}, but {wanted} is being graded"
+    return OtherRelease(message, remedy)
 
 
-def _require_release(found: Release, wanted: Release | None, subject: str) -> None:
-    if wanted and found != wanted:
-        remedy = f"grade it with --release {found}"
-        if found < wanted == checkouts.CURRENT.release:
-            remedy += ", or run ./book own update in the tree"
-        raise OtherRelease(f"{subject} release {found}, but {wanted} is being graded", remedy)
-
-
-def _closest_release(files: dict[str, str], stage: Stage, candidates: list[Release]) -> Release:
+def _closest(files: dict[str, str], stage: Stage, candidates: list[Checkout]) -> Checkout:
     """Returns the candidate that has the most of `files` unchanged, and the first one in a tie.
     The tests of another release might not compile with the files, which would cost all points."""
 
-    def shared(release: Release) -> int:
-        checkout = checkouts.of(release)
+    def shared(checkout: Checkout) -> int:
         tree = checkout.tree(stage) if stage.name in checkout.story.names else {}
         paths = files.keys() & tree.keys()
         return sum(layout.equal_ignoring_whitespace(files[path], tree[path]) for path in paths)

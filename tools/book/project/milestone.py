@@ -1,11 +1,11 @@
 """Defines what a tree is graded on: a release, a stage, the tests that count, and the seeds for
 fault injection."""
 
-import ast
 import re
 from dataclasses import dataclass
 
 from book.common.refusal import Refusal
+from book.exercises import releases
 from book.exercises.build_tree import SOURCE
 from book.lab.simulation import runs
 from book.own import stubbing
@@ -22,11 +22,6 @@ SEEDS = "100"
 # At its usual path, CMake would include this header in every source, and no object could come from
 # ccache.
 STUB_HEADER = "code/holes/yours.hpp"
-# These need libraries that not every machine has, and a mark must not depend on the machine.
-OPTIONAL = ("/oracle/", "/on_lmdb_test")
-# The tests of the printers check the test setup, and not the student's work. The time of a
-# lease's first checkpoint is a choice of the book's server, which a student need not copy.
-UNGRADED = (*OPTIONAL, "/printers_test", "/first_checkpoint_test")
 
 
 @dataclass(frozen=True)
@@ -51,7 +46,8 @@ class Milestone:
     def tests(self) -> list[str]:
         """Returns the paths of the test files. Includes the files of the same modules that contain
         only helpers."""
-        before, omitted = self.checkout.tree_before(self.first), ungraded(self.checkout)
+        before = self.checkout.tree_before(self.first)
+        omitted = releases.ungraded(self.checkout.release)
         test_files = {
             path: text
             for path, text in self.checkout.tree(self.stage).items()
@@ -61,17 +57,6 @@ class Milestone:
         chosen = {path for path, text in test_files.items() if text != before.get(path)} - helpers
         modules = set(map(room_of, chosen))
         return sorted(chosen | {path for path in helpers if room_of(path) in modules})
-
-
-def ungraded(checkout: Checkout) -> set[str]:
-    """Returns a release's value of UNGRADED, read from that release's copy of this file."""
-    return {
-        str(node.value)
-        for statement in ast.parse(checkout.text("tools/book/project/milestone.py")).body
-        if ast.unparse(statement).startswith(("OPTIONAL =", "UNGRADED ="))
-        for node in ast.walk(statement)
-        if isinstance(node, ast.Constant)
-    }
 
 
 def for_stage(stage: Stage, first: str, seeds: str, checkout: Checkout = CURRENT) -> Milestone:

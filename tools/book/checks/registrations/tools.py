@@ -15,6 +15,7 @@ from book.checks.default import LAST_BUILD
 from book.checks.outcome import Check, Depth
 from book.checks.places import BOOK, TREE, WEAVE
 from book.checks.registrations.common import long_check
+from book.exercises import releases
 
 
 def of_tools(exercises: tuple[str, ...]) -> list[Check]:
@@ -147,9 +148,9 @@ def of_own_clusters() -> list[Check]:
         ),
         long_check(
             "own-run-released",
-            "./book own run starts the trees of 1.2.0 to 1.8.0, and leaves them unchanged",
+            "./book own run starts the trees of each release since 1.2.0, and leaves them unchanged",
             own_run.released_trees,
-            inputs,
+            (*inputs, releases.TABLE),
         ),
         long_check(
             "own-distances",

@@ -8,14 +8,10 @@ import tarfile
 import pytest
 
 from book.common.paths import EXERCISES, ROOT
-from book.exercises import releases
+from book.exercises import former_ids, model, releases
 
 COMMITS = {
-    "1.4.0": "4e9d39b1",
-    "1.5.0": "2ee7c951",
-    "1.6.0": "5e089a62",
-    "1.7.0": "fc0b7700",
-    "1.8.0": "ba1bb8db",
+    str(each): commit for each, commit in releases.pins().items() if each >= releases.DEFAULT
 }
 # Replacements in the files of the releases. A correction must not change what a file tests.
 CORRECTIONS = {
@@ -46,6 +42,18 @@ def test_the_cut_tests_equal_the_released_tests(release: str) -> None:
                 cut = releases.tests_of(releases.parse(release), text)
                 old, new = CORRECTIONS.get(member.name, ("", ""))
                 assert cut == released.read().decode().replace(old, new), member.name
+
+
+@pytest.mark.parametrize("release", COMMITS)
+def test_every_exercise_of_a_release_is_found_by_its_id(release: str) -> None:
+    command = ["git", "ls-tree", "-r", "--name-only", COMMITS[release], "exercises"]
+    done = subprocess.run(command, cwd=ROOT, capture_output=True, text=True, check=False)
+    if done.returncode:
+        pytest.skip(f"this clone lacks the commit {COMMITS[release]}")
+    ids = re.findall(r"^exercises/(.+)/exercise.toml$", done.stdout, re.MULTILINE)
+    exercises = model.load_all()
+    found = {name: model.find(name, exercises).id for name in ids}
+    assert found and all(now in (name, former_ids.successor(name)) for name, now in found.items())
 
 
 def test_markers_are_well_formed_ordered_and_not_newer_than_the_book() -> None:

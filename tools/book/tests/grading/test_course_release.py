@@ -114,6 +114,6 @@ def test_grading_without_a_course_file_omits_the_newer_tests() -> None:
 def test_every_new_sheet_gets_the_key_and_an_existing_course_does_not(tmp_path: Path) -> None:
     plans.write("three-weeks", tmp_path)
     named = {tomllib.loads(file.read_text())["release"] for file in tmp_path.iterdir()}
-    assert named == {str(releases.current())}
+    assert named == {str(releases.newest())}
     with pytest.raises(Refusal, match="is not empty"):
         plans.write("three-weeks", tmp_path)

@@ -186,20 +186,18 @@ AT_LOG = {"format": 3, "stage": "LOG", "release": str(CURRENT.release)}
 
 
 @pytest.mark.parametrize(
-    "member, problem, is_withheld",
+    "member, problem",
     [
-        (("code/base/text.cpp", "int b;"), "twice", True),
-        (("code/base/text 2.cpp", ""), "is not a valid name", True),
-        ((".own/state.json", json.dumps(AT_LOG)), "is at stage LOG", False),
-        ((".own/state.json", '{"format": 1, "stage": "QUORUM"}'), "belongs to release 1.8", True),
+        (("code/base/text.cpp", "int b;"), "twice"),
+        (("code/base/text 2.cpp", ""), "is not a valid name"),
+        ((".own/state.json", json.dumps(AT_LOG)), "is at stage LOG"),
+        ((".own/state.json", '{"format": 1, "stage": "QUORUM"}'), "belongs to release 1.8"),
     ],
 )
-def test_a_doubtful_tree_is_listed(
-    tmp_path: Path, member: tuple[str, str], problem: str, is_withheld: bool
-) -> None:
+def test_a_doubtful_tree_is_withheld(tmp_path: Path, member: tuple[str, str], problem: str) -> None:
     zipped(tmp_path / "mia.zip", [("code/base/text.cpp", "int a;"), member])
     (mia,), review = submissions.find(tmp_path), Review()
     with suppress(InvalidSubmission):
         project_batch._tree(mia, milestone.named("QUORUM"), CURRENT.release, review)
     (concern,) = review.concerns
-    assert problem in concern.problem and concern.withholds == is_withheld
+    assert problem in concern.problem and concern.withholds

@@ -243,7 +243,7 @@ def test_the_sheet_for_teachers_grades_all_six_exercises(tmp_path: Path) -> None
     assert copy == f"cp docs/teaching/{shown} course.toml"
     shutil.copyfile(ROOT / "docs" / "teaching" / shown, tmp_path / "course.toml")
     loaded = course.load(tmp_path / "course.toml", {})
-    assert loaded.release == releases.current()
+    assert loaded.release == releases.newest()
     assert sorted(item.exercise.id for item in loaded.items) == sorted(x.id for x in SCRIPTS)
     assert f" {sum(each.minutes for each in SCRIPTS)} minutes" in page
     for each in SCRIPTS:

@@ -17,7 +17,7 @@ def test_the_course_on_the_page_can_be_read(tmp_path):
     (tmp_path / "times.csv").write_text("submission,time\nanna,2026-11-04T00:30:00+01:00\n")
     loaded = course.load(tmp_path / "course.toml")
     assert [item.points for item in loaded.items] == [6, 2]
-    assert loaded.release == releases.current()
+    assert loaded.release == releases.newest()
     assert loaded.late_factor(loaded.days_late("anna", loaded.items[0])) == 0.8
 
 

@@ -11,7 +11,8 @@ import pytest
 
 from book.common.refusal import Refusal
 from book.cpp import history
-from book.lab.cluster import older
+from book.exercises import releases
+from book.exercises.releases import Release
 from book.own import checkouts, commands, folder, retirement, run_tests, steps, stubbing
 from book.own.checkouts import CURRENT, UNRECORDED
 from weave import story
@@ -30,7 +31,7 @@ def practice(tmp_path, monkeypatch):
 
 @pytest.fixture(scope="module")
 def written_by_1_8(tmp_path_factory):
-    if not (source := history.source(older.TWELFTH)):
+    if not (source := history.source(releases.pins()[UNRECORDED])):
         pytest.skip("this clone lacks the release")
     path, tools = tmp_path_factory.mktemp("released") / "own", source / "tools"
     environment = os.environ | {"PYTHONPATH": str(tools)}
@@ -58,11 +59,54 @@ def without_comments(own):
     return {path: re.sub(r"(?m)^ *//.*\n", "", text) for path, text in own.sources().items()}
 
 
-def test_every_release_since_the_first_with_kept_tests_has_its_commit():
-    """When you raise kRelease, add the last commit of the previous release to history.COMMITS."""
-    minors = {each.minor for each in checkouts.known()}
-    assert minors == set(range(UNRECORDED.minor, CURRENT.release.minor + 1))
-    assert older.SINCE_SECOND[-1] in history.COMMITS.values()
+def test_each_pin_is_a_commit_that_has_the_number_of_its_release():
+    assert list(releases.pins()) == sorted(releases.pins())
+    for release, commit in releases.pins().items():
+        command = ["git", "grep", "-h", " kRelease = ", commit, "--", "code/*.hpp"]
+        done = subprocess.run(command, cwd=CURRENT.root, capture_output=True, text=True)
+        if done.returncode and not history.source(releases.commits()["57a97df4"]):
+            pytest.skip("this clone lacks the history")
+        assert f'"{release}"' in done.stdout and len(commit) == 40
+
+
+def test_the_manual_tells_a_new_class_to_name_the_newest_pinned_release():
+    pages = [*CURRENT.root.glob("docs/teaching/*.*"), CURRENT.root / "docs/a-tree-of-your-own.rst"]
+    example = re.compile(r'^(?: +\$ .*--release | *release = ")([\d.]+)', re.MULTILINE)
+    named = {number for page in pages for number in example.findall(page.read_text("utf-8"))}
+    assert named == {str(releases.newest())}
+
+
+def test_only_a_fixed_tree_reads_the_pin_of_the_current_number(tmp_path, monkeypatch):
+    pin = checkouts.pinned(UNRECORDED)
+    pins = releases.pins() | {CURRENT.release: releases.pins()[UNRECORDED]}
+    monkeypatch.setattr(releases, "pins", lambda: pins)
+    fixed = started(tmp_path / "fixed", str(CURRENT.release))
+    following = started(tmp_path / "following")
+    assert fixed.checkout.root == fixed.target.root == pin.root
+    assert fixed.book() == pin.tree(fixed.stage) and not fixed.is_outdated()
+    assert following.checkout == following.target == CURRENT
+
+
+def test_a_number_without_a_pin_cannot_be_fixed(tmp_path, monkeypatch):
+    pins = {each: commit for each, commit in releases.pins().items() if each != CURRENT.release}
+    monkeypatch.setattr(releases, "pins", lambda: pins)
+    with pytest.raises(Refusal, match="has not been released.* — use 1.8.0 or 1.9.0"):
+        started(tmp_path / "new", str(CURRENT.release))
+    own = started(tmp_path / "new")
+    own.write(folder.STATE, json.dumps(state(own) | {"fixed": True}))
+    commands.status(folder.read(own.path))
+    with pytest.raises(Refusal, match='update the book, or set "fixed" to false'):
+        commands.update(folder.read(own.path))
+
+
+def test_a_tree_of_an_earlier_number_without_a_pin_opens_and_updates(tmp_path, capsys):
+    own = started(tmp_path / "new")
+    own.release = Release(1, 9, 99)
+    own.save()
+    commands.status(folder.read(own.path))
+    commands.update(folder.read(own.path))
+    assert f"has moved from release 1.9.99 to {CURRENT.release}" in capsys.readouterr().out
+    assert folder.read(own.path).release == CURRENT.release
 
 
 def test_a_new_tree_records_the_current_release(tmp_path):
@@ -125,7 +169,7 @@ def test_without_the_history_only_a_fixed_tree_cannot_be_updated(old, tmp_path, 
 
 @pytest.mark.parametrize(
     "release, message",
-    [("", "is not a release"), ("1.4.0", "also grade older trees"), ("99.0", "update the book")],
+    [("", "is not a release"), ("99.0", "update the book")],
 )
 def test_an_unusable_release_gives_a_remedy(tmp_path, release, message):
     with pytest.raises(Refusal, match=message):
@@ -134,6 +178,11 @@ def test_an_unusable_release_gives_a_remedy(tmp_path, release, message):
     own.write(folder.STATE, json.dumps(state(own) | {"release": release}))
     with pytest.raises(Refusal, match=f"state.json has an unusable release: .*{message}"):
         folder.read(own.path)
+
+
+def test_a_release_before_the_first_with_kept_tests_cannot_be_fixed(tmp_path):
+    with pytest.raises(Refusal, match="1.8.0 also grade older trees"):
+        started(tmp_path / "new", "1.4.0")
 
 
 def pretend_the_book_had(own, path, now, formerly):

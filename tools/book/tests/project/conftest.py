@@ -1,13 +1,16 @@
 """Fixtures that create students' trees and a temporary folder for their builds."""
 
 import shutil
+from contextlib import contextmanager
+from types import SimpleNamespace
 
 import pytest
 
-from book.common.paths import BUILD
-from book.exercises import workspace
+from book.common.paths import BUILD, ROOT
+from book.cpp import history
+from book.exercises import releases, workspace
 from book.own import folder
-from book.project import building
+from book.project import building, marking
 from weave import story
 
 
@@ -18,6 +21,29 @@ def builds(monkeypatch, tmp_path):
     monkeypatch.setattr(building, "BUILD_DIR", path)
     yield
     shutil.rmtree(path, ignore_errors=True)
+
+
+@pytest.fixture
+def pinned_working_copy(monkeypatch):
+    """Lets --release name the working copy, whether or not its number has a pin."""
+    pins, source = releases.pins() | {releases.current(): "working copy"}, history.source
+    monkeypatch.setattr(releases, "pins", lambda: pins)
+    monkeypatch.setattr(history, "source", lambda it: ROOT if it == "working copy" else source(it))
+
+
+@pytest.fixture
+def graded(monkeypatch):
+    """Gives every tree full marks, and returns the list of the milestones that were used."""
+    milestones = []
+
+    @contextmanager
+    def grader(assignment, tree, *more):
+        assert tree.checkout == assignment.checkout
+        milestones.append(assignment)
+        yield SimpleNamespace(grade=lambda: marking.Mark({"test": ""}))
+
+    monkeypatch.setattr(marking, "grader", grader)
+    return milestones
 
 
 @pytest.fixture

@@ -9,7 +9,6 @@ from typer.testing import CliRunner
 
 from book.cli import app
 from book.common.refusal import Refusal
-from book.cpp import history
 from book.own import folder, steps
 from book.own.checkouts import CURRENT
 from book.project import baseline, marking, milestone
@@ -53,6 +52,7 @@ def test_a_wrong_option_gives_a_remedy(student, words, message):
     assert message in str(refused.value) and refused.value.remedy
 
 
+@pytest.mark.usefixtures("pinned_working_copy")
 def test_a_class_gets_two_more_columns_from_one_baseline(student, tmp_path, monkeypatch):
     graded = []
 
@@ -70,7 +70,6 @@ def test_a_class_gets_two_more_columns_from_one_baseline(student, tmp_path, monk
         return list(csv.reader((out / "QUORUM.csv").read_text("utf-8-sig").splitlines()))
 
     monkeypatch.setattr(marking, "grader", grader)
-    monkeypatch.setattr(history, "COMMITS", {})  # so that Dan's tree needs no git history
     anna, out = student("anna", "QUORUM"), tmp_path / "handed in-grades"
     handed_in = anna.path.parent
     steps.begin(handed_in / "ben", anna.stage, only_essentials=True)
@@ -83,7 +82,7 @@ def test_a_class_gets_two_more_columns_from_one_baseline(student, tmp_path, monk
     assert [row[:-2] for row in after] == before and len(graded) == 4
     assert [row[-2:] for row in after] == [
         ["baseline", "share"],
-        *(["25", share] for share in ("66.6", "0", "0", "66.6", "")),
+        *(["25", share] for share in ("66.6", "0", "", "66.6", "")),
     ]
     assert (out / "QUORUM/anna.txt").read_text("utf-8").endswith("earned 66.6 % of the rest.\n")
     review = (out / "QUORUM-review.csv").read_text("utf-8-sig")

@@ -10,6 +10,7 @@ from book.common import terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.exercises import workspace
+from book.own.checkouts import UNRECORDED
 from book.project import batch, commands, faults, handed_in, marking, milestone, report
 from book.project.marking import FaultResult, Mark
 from book.project.running import Runner, RunResult
@@ -148,7 +149,8 @@ def test_a_defect_in_the_tree_is_reported_with_a_remedy(student, damage, words):
         (lambda at: commands.mark(at, "", "", "9..3"), "9..3 is not a valid range"),
         (lambda at: commands.replay(at, "", "", 7), "QUORUM has no fault injection tests"),
         (lambda at: batch.mark(at.parent, "", "", "1", None), "requires --stage"),
-        (lambda at: batch.mark(at.parent, "LOG", "", "1", at), "is inside the submissions"),
+        (lambda at: batch.mark(at.parent, "LOG", "", "1", None), "requires --release"),
+        (lambda at: batch.mark(at.parent, "LOG", "", "1", at, None, UNRECORDED), "is inside the"),
     ],
 )
 def test_a_mistake_in_the_command_gives_a_one_line_error(student, action, words):

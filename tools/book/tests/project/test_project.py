@@ -57,6 +57,7 @@ def test_a_seed_finds_a_bug_that_the_unit_tests_miss_and_passes_after_the_fix(st
     assert mark(*shlex.split(again))[0] == 0
 
 
+@pytest.mark.usefixtures("pinned_working_copy")
 def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     anna, ben, cleo = student("anna"), student("ben"), student("cleo")
     anna.write("code/raft/raft_commit_test.cpp", "no test of the book's")
@@ -75,14 +76,14 @@ def test_a_teacher_marks_a_class(student, tmp_path, monkeypatch):
     out = tmp_path / "handed in-grades"
     table = (out / "COMMIT.csv").read_text(encoding="utf-8-sig")
     rows = {row["submission"]: row for row in csv.DictReader(table.splitlines())}
-    assert [row["points"] for row in rows.values()] == ["100", "80", "0", "0", ""]
+    assert [row["points"] for row in rows.values()] == ["100", "80", "0", "", ""]
     assert rows["anna"]["given"] == "raft::Raft::maybeCommit"
     again = f"again: ./book own mark --stage COMMIT --seed {rows['ben']['failing seed']}\n"
     assert again in (out / "COMMIT" / "ben.txt").read_text(encoding="utf-8")
     assert re.fullmatch(
         rf"it does not compile: {ELECTION}:\d+:.*undeclaredName.* — .*", rows["cleo"]["remark"]
     )
-    assert rows["dan"]["remark"].startswith("the tree is at stage QUORUM, but stage COMMIT is")
+    assert rows["dan"]["remark"].startswith("withheld for review: the tree is at stage QUORUM, but")
     assert rows["eve"]["remark"] == "withheld for review: contains no source tree"
     assert not [path for path in building.BUILD_DIR.iterdir() if path.is_dir()]
 
