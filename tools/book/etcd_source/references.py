@@ -25,8 +25,8 @@ LISTING = re.compile(
     rf"\.\. etcd-source::\s+(?:[\w.]+\s+)?{TARGET} *$(?P<without>(?:\n +\S.*)*)",
     re.M,
 )
-# A function page. Its branches and their deciding lines have line numbers without a file.
-FUNCTION = re.compile(rf"^\.\. etcd-function::\s+[\w.]+\s+{TARGET} *$", re.M)
+# A declaration on a function page. Its branches and deciding lines have numbers without a file.
+FUNCTION = re.compile(rf"^\.\. etcd-(?:function|type)::\s+[\w.]+\s+{TARGET} *$", re.M)
 BRANCH = re.compile(r"^(?:\.\. branch::| +:deciding:)(.*)", re.M)
 NUMBERS = re.compile(r"(?<!\S)\d+(?:-\d+)?(?!\S)")
 NOTE_TABLE = re.compile(rf"""^\[["']{TARGET}["']\](?P<rows>.*(?:\n(?!\[).*)*)""", re.M)
@@ -74,7 +74,9 @@ def in_text(text: str, file: str) -> Iterator[Reference]:
                     yield at(numbers.span(1), whole.link)
             spans = [found.span("slide"), found.span("without")] if pattern is LISTING else []
             if pattern is FUNCTION:
-                spans = [branch.span(1) for branch in BRANCH.finditer(text)]
+                following = FUNCTION.search(text, found.end())
+                end = following.start() if following else len(text)
+                spans = [branch.span(1) for branch in BRANCH.finditer(text, found.end(), end)]
             for span in spans:
                 for numbers in NUMBERS.finditer(text, *span):
                     yield at(numbers.span(), whole.link)

@@ -68,6 +68,10 @@ class Source:
         kind, subject, *names = fact.words
         if kind == "name":
             return "" if subject in self._words else f"neither our code nor etcd has {subject}"
+        if kind == "test" and names:
+            folder = self.repositories[links.Link(f"{names[0]}/").repository] / names[0]
+            exists = any(f"func {subject}(" in _text(path) for path in folder.glob("*_test.go"))
+            return "" if exists else f"etcd has no test {subject} in the folder {names[0]}"
         if kind == "test":
             return "" if f"func {subject}" in self._tests else f"etcd has no test {subject}"
         link = links.parse(subject)
@@ -168,7 +172,8 @@ class Source:
 
     @cached_property
     def _tests(self) -> str:
-        return "\n".join(map(_text, self.repositories["raft"].rglob("*_test.go")))
+        folders = self.repositories.values()
+        return "\n".join(_text(path) for folder in folders for path in folder.rglob("*_test.go"))
 
 
 def _in_package(declaration: Declaration) -> Path:

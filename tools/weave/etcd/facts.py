@@ -34,7 +34,8 @@ class Fact:
     call TARGET NAME CALLEE FILE that function calls CALLEE of FILE, perhaps through an interface
     call TARGET NAME VALUE       that function calls a value with this name
     message TARGET TEXT          the lines' strings or errors contain the fixed parts of TEXT
-    test NAME                    etcd-io/raft has a test whose name starts like this
+    test NAME                    either repository has a test whose name starts like this
+    test NAME FOLDER             the package in this folder has a test of exactly this name
     name NAME                    the identifier occurs in the source
     """
 
@@ -59,6 +60,15 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
         if directive.name == "etcd-function":
             name, _, target = " ".join(directive.argument.split()).partition(" ")
             yield Fact(("function", target, name), file, directive.line)
+        elif directive.name == "etcd-type":
+            name, _, target = " ".join(directive.argument.split()).partition(" ")
+            yield Fact(("link", target, name), file, directive.line)
+        elif directive.name == "etcd-tests":
+            try:
+                folder, names = tests_in(directive.argument)
+            except WeaveError as error:
+                raise error.at(file, directive.line) from None
+            yield from (Fact(("test", name, folder), file, directive.line) for name in names)
         elif directive.name == "etcd-source":
             try:
                 shown = listing.parse(directive.argument, directive.options.get("without", ""))
@@ -77,6 +87,15 @@ def page_facts(page: rst.Page, file: str) -> Iterator[Fact]:
         if caller := step.caller:
             callee = [step.via] if step.via else [step.function, step.link.path]
             yield Fact(("call", str(caller.link), caller.function, *callee), file, step.line)
+
+
+def tests_in(argument: str) -> tuple[str, list[str]]:
+    """Parses the argument of `etcd-tests`: a package's folder, and the names of its tests."""
+    folder, *names = argument.split() or [""]
+    if not names or not all(re.fullmatch(r"Test\w+", name) for name in names):
+        remedy = "write FOLDER TestOne TestTwo, with . for the root of the Raft library"
+        raise WeaveError("", None, f"`{argument}` is not a folder and its tests", remedy)
+    return folder, names
 
 
 def with_source(paragraph: nodes.Element) -> Iterator[tuple[str, nodes.Node | None]]:

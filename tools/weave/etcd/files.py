@@ -21,12 +21,14 @@ LICENCE = "Apache-2.0"
 LEXERS = {".go": GoLexer, ".proto": ProtoBufLexer}
 # Readers need no Go, so its parser is not available. In code that gofmt has formatted, a
 # declaration starts and ends in the first column.
-DECLARATION = re.compile(r"(?:func (?:\((?:\w+ )?\*?(\w+)[^)]*\) )?|type )(\w+)")
+DECLARATION = re.compile(r"(?:func (?:\((?:\w+ )?\*?(\w+)[^)]*\) )?|type |message |enum )(\w+)")
 
 
 @dataclass(frozen=True)
 class Declaration:
-    """A function, a method (`Receiver.method`) or a type, with its first and last line."""
+    """A function, a method (`Receiver.method`) or a type, with its first and last line.
+
+    A message or an enum of a .proto file is a type."""
 
     name: str
     first: int
@@ -60,14 +62,14 @@ class File:
         return html.replace("\t", "  ").split("\n")
 
     def declarations(self) -> Iterator[Declaration]:
-        lines = self.text.split("\n") if self.path.endswith(".go") else []
+        lines = self.text.split("\n") if self.path.endswith((".go", ".proto")) else []
         for first, line in enumerate(lines, 1):
             if match := DECLARATION.match(line):
                 is_open = line.partition(" //")[0].endswith(("{", "(", ","))
                 ends = (n for n in range(first, len(lines) + 1) if lines[n - 1] == "}")
                 name = ".".join(filter(None, match.groups()))
                 last = next(ends, first) if is_open else first
-                yield Declaration(name, first, last, line.startswith("type"))
+                yield Declaration(name, first, last, not line.startswith("func"))
 
 
 def read(repositories: Mapping[str, str], path: str) -> File:

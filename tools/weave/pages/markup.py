@@ -12,7 +12,8 @@ PIECE = re.compile(
     r"|\*(?P<emphasis>[^*\s](?:[^*]*[^*\s])?)\*"
 )
 TITLED = re.compile(r"(.*?)\s*<([^<>]+)>")
-PROSE_ROLES = ("term", "doc", "ref", "paper", "issue", "inv", "symptom")  # their title is prose
+# The title of these roles is prose.
+PROSE_ROLES = ("term", "doc", "ref", "paper", "issue", "inv", "symptom", "branch")
 
 
 def with_escaped_spaces(text: str) -> str:

@@ -142,7 +142,7 @@
     first.append(marker, code);
   }
 
-  // On a phone, lines wrap, and the wrapped part must be indented further than the line's start.
+  // Where lines wrap, the wrapped part must be indented further than the line's start.
   function noteIndentation(figure) {
     for (const line of figure.querySelectorAll(".x-line"))
       line.style.setProperty("--indent", line.textContent.search(/[^ ]/));
@@ -155,7 +155,7 @@
       wireComments(figure);
       wireCopy(figure);
       figure.querySelectorAll(".x-log").forEach(foldLogCall);
-      if (isPhone) noteIndentation(figure);
+      if (isPhone || figure.closest(".branch-code")) noteIndentation(figure);
     }
     document.querySelectorAll(".b-session :is(.b-typed, .b-input)").forEach(wireTypedLine);
   }

@@ -51,9 +51,10 @@ def _error(problem: str) -> WeaveError:
 
 
 def _branch(function: functions.Function, branch: functions.Branch) -> Part:
-    lines = files.Declaration(function.name, branch.link.first, branch.link.last, is_type=False)
-    page = f"{function.page}#{branch.anchor}"
-    return Part(lines, branch.heading, branch.step, " ".join(branch.ours), page, branch.text)
+    lines = files.Declaration(function.name, branch.link.first, branch.link.last, function.is_type)
+    page, ours = f"{function.page}#{branch.anchor}", " ".join(branch.ours or function.ours)
+    heading = "" if branch.anchor == function.anchor else branch.heading
+    return Part(lines, heading, branch.step, ours, page, branch.text)
 
 
 def parts(
@@ -180,7 +181,10 @@ class Notes:
         last_name = re.split("[.:]", ours or part.lines.name)[-1]
         candidates = self._symbols[last_name.lower(), part.lines.is_type]
         if ours:
+            candidates = [*candidates, *self._symbols[last_name.lower(), not part.lines.is_type]]
             symbol = next((one for one in candidates if one.qualified == ours), None)
+            if not symbol and part.page:  # a field, which the page has verified
+                return None
             if not symbol:
                 raise _error(f"our code does not define {ours}")
         elif part.page or not (symbol := counterpart(path, part.lines.name, candidates)):

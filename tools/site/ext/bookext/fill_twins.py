@@ -72,7 +72,9 @@ def find(answer: Answer, body: str, parts: Sequence[tuple[str, Part]]) -> list[L
 
 def of_function(answer: Answer, function: Function) -> list[Lines]:
     """Returns the branches that name one of the answer's functions. If that function also has the
-    name of etcd's function, all branches are its twins."""
+    name of etcd's function, all branches are its twins. A type gives no answer away."""
+    if function.is_type:
+        return []
     asked = {symbol.qualified for symbol in answer.symbols}
     branches = [branch for branch in function.branches if asked & {*branch.ours}]
     name = function.name.rpartition(".")[2].lower()

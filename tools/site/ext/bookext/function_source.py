@@ -34,12 +34,18 @@ class LogLine:
 
 
 def check(function: Function, file: files.File) -> None:
-    """Raises an error unless the page's range is the whole function."""
+    """Raises an error unless the page's range is the whole declaration, and has the fields."""
     found = [(one.first, one.last) for one in file.declarations() if one.name == function.name]
     if found != [(function.link.first, function.link.last)]:
         place = "at lines {}-{}".format(*found[0]) if found else "not in that file"
         problem = f"{function.name} is {place}"
         raise WeaveError(f"{function.page}.rst", None, problem, "correct the page's ranges")
+    for branch in function.branches:
+        lines = file.text.split("\n")[branch.link.first - 1 : branch.link.last]
+        words = {word for line in lines for word in re.findall(r"\w+", line.partition("//")[0])}
+        if missing := [name for name in branch.fields if name not in words]:
+            problem = f"{branch.link} has no field {missing[0]}"
+            raise WeaveError(f"{function.page}.rst", None, problem, "correct :fields:")
 
 
 def log_lines(function: Function, file: files.File) -> Iterator[LogLine]:

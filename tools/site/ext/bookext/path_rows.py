@@ -60,7 +60,8 @@ def _page_links(app: Sphinx, row: probes.Row) -> tuple[str, dict[str, Any]]:
     branch = next((one for one in function.branches if one.anchor == anchor), None)
     if anchor and not branch:
         raise _error(row, f"{function.page} has no branch {anchor}")
-    url = app.builder.get_target_uri(function.page) + (f"#{anchor}" if branch else "")
+    uri = app.builder.get_target_uri(function.page)
+    url = functions.with_anchor(uri, anchor or function.anchor)
     return branch.step if branch else "", {
         "etcd": {"url": (branch or function).link.url, "text": name},
         "page": {"url": url, "text": branch.heading if branch else name},

@@ -168,9 +168,9 @@ def synonyms(app: Sphinx) -> list[list[str]]:
 def names(app: Sphinx) -> Iterator[Record]:
     """Yields the index of etcd for names.js. Of equal names, a function with its own page comes
     first, and then the most widely used."""
-    for function in functions.explained(app.env):
-        spellings = {function.name, function.name.rpartition(".")[2]}
-        yield {"places": [app.builder.get_target_uri(function.page)], "names": sorted(spellings)}
+    for one in functions.explanations(app.env):
+        spellings = {one.name} if one.kind == "field" else {one.name, one.name.rpartition(".")[2]}
+        yield {"places": [one.uri(app.builder)], "names": sorted(spellings)}
     entries = etcd_mentions.entries(app.env, all_flags=True)
     for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
         record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}

@@ -91,18 +91,20 @@ def _fill_data(answer: Answer, twins: list[fill_twins.Lines]) -> dict[str, Any]:
     }
 
 
-def _mark_function(app: Sphinx, function: functions.Function, context: dict[str, Any]) -> None:
+def _mark_functions(app: Sphinx, page: str, context: dict[str, Any]) -> None:
     """The exercises are in the chapters, so each entry of `fills` also has its page's address."""
-    ours = [f"::{name}" for branch in function.branches for name in branch.ours]
+    declared = functions.of_page(app.env, page)
+    ours = [f"::{name}" for function in declared for name in function.listed]
     found = (fill for hole, fill in name_links.holes() if any(one.endswith(hole) for one in ours))
     asked = list(dict.fromkeys(found))
     history, text, fills = base.history(), context["body"], {}
     answers = [Answer(model.load(history.root / "exercises" / one.id), history) for one in asked]
     text = FIGURE.sub(lambda figure: _listing(figure[0], answers, has_links=False), text)
     for answer, fill in zip(answers, asked, strict=True):
-        if twins := fill_twins.of_function(answer, function):
+        twins = [lines for one in declared for lines in fill_twins.of_function(answer, one)]
+        if twins or f'data-answers="{answer.exercise.id}"' in text:
             text = _mark_others(text, answer, twins, nodes.Element())
-            address = app.builder.get_relative_uri(function.page, fill.page)
+            address = app.builder.get_relative_uri(page, fill.page)
             fills[answer.exercise.id] = _fill_data(answer, twins) | {"page": address}
     if fills:
         app.add_css_file("guide/write_it.css", priority=900)
@@ -112,8 +114,8 @@ def _mark_function(app: Sphinx, function: functions.Function, context: dict[str,
 def add_to_page(
     app: Sphinx, page: str, _template: str, context: dict[str, Any], doctree: Any
 ) -> None:
-    if function := functions.of_page(app.env, page):
-        _mark_function(app, function, context)
+    if functions.of_page(app.env, page):
+        _mark_functions(app, page, context)
     chapter, history = base.chapter_of(page), base.history()
     text, tag, exercises = context.get("body", "").partition(EXERCISE)
     if chapter is None or app.config.weave_withheld is not None:

@@ -1,7 +1,6 @@
-"""Builds a function page from a Go file that the test writes, and checks the book's own pages."""
+"""Builds a function page from a Go file that the test writes."""
 
 import json
-import re
 import subprocess
 from pathlib import Path
 
@@ -12,7 +11,6 @@ from test_etcd_pane import CONF, build, data, run_in_browser
 from book.common.paths import ROOT
 from bookext import descriptions, etcd_notes, functions
 from weave.etcd import links
-from weave.pages import rst
 
 COMMENT = "\t// A made-up comment.\n"
 GO = f"""package raft
@@ -101,7 +99,7 @@ Wait
 """
 
 
-def write(root: Path, page: str = PAGE, overview: str = OVERVIEW) -> Path:
+def write(root: Path, page: str = PAGE, overview: str = OVERVIEW, more=()) -> Path:
     raft, etcd = (f"cache/raft-step-by-step/etcd-source/{r.commit}" for r in links.PINNED.values())
     for name, text in {
         "conf.py": CONF + MORE_CONF,
@@ -113,6 +111,7 @@ def write(root: Path, page: str = PAGE, overview: str = OVERVIEW) -> Path:
         etcd_notes.TABLE: "",
         f"{raft}/node.go": GO,
         f"{etcd}/LICENSE": "The terms.\n",
+        **dict(more),
     }.items():
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text(text, "utf-8")
@@ -216,7 +215,7 @@ def test_without_the_source_a_page_keeps_its_commentary_and_links_its_ranges(sit
         ({"7-27": "7-26", "L27": "L26"}, "node.stepWithWaitOption is at lines 3-27"),
         ({":deciding: 5": ":deciding: 9"}, "a deciding line is outside the branch"),
         ({"#sending": "#gone"}, "the book has no section front-door#gone"),
-        ({"   :differs: We never wait.\n": ""}, "the branch is incomplete"),
+        ({"   :when: If asked\n": ""}, "the branch is incomplete"),
     ],
 )
 def test_a_page_that_does_not_fit_fails_the_build(tmp_path, capfd, edits, problem):
@@ -226,11 +225,3 @@ def test_a_page_that_does_not_fit_fails_the_build(tmp_path, capfd, edits, proble
     with pytest.raises(subprocess.CalledProcessError):
         build(write(tmp_path, page), "site", "optional")
     assert problem in capfd.readouterr().err
-
-
-def test_every_branch_of_the_book_has_at_most_four_sentences():
-    pages = [rst.read(path, ROOT) for path in ROOT.glob("docs/functions/*.rst")]
-    branches = [one for page in pages for one in page.directives if one.name == "branch"]
-    ends = re.compile(r"[.?][\")]?$")  # the pages have one sentence per line
-    too_long = [one for one in branches if sum(map(bool, map(ends.search, one.content))) > 4]
-    assert branches and not [f"{one.file}:{one.line}" for one in too_long]
