@@ -30,7 +30,9 @@ export function press(selector) {
 }
 
 async function openSource(madeUp) {
-  const link = document.querySelector("article a[href*='etcd-io/raft/blob/'][href*='.go#L']");
+  const link = document.querySelector(
+    "article a[href*='etcd-io/raft/blob/'][href*='.go#L']:not(.x-name)",
+  );
   if (!globalThis.BOOK_ETCD_FILE) {
     // Without etcd's source, the page lacks what bookext/etcd_pane.py would add.
     const pane = new URL(document.querySelector("script[src*='pane/pane.js']").src);

@@ -1,4 +1,4 @@
-"""Writes the files of etcd that the source pane shows, and adds the pane's scripts to the pages.
+"""Adds the source pane and the cards of Go's names to the pages, and has their data written.
 
 Without etcd's source, nothing is added, and the links lead to GitHub. The scripts are in
 tools/site/static/pane. Tested by tools/site/ext/tests/test_etcd_pane.py.
@@ -13,9 +13,18 @@ from typing import Any
 from sphinx.application import Sphinx
 
 from book.etcd_source import checkouts
-from bookext import entry_pages, etcd_notes, pane, play
+from bookext import (
+    entry_pages,
+    etcd_notes,
+    etcd_scripts,
+    go_explanations,
+    go_links,
+    name_links,
+    pane,
+    play,
+)
 from weave.errors import WeaveError
-from weave.etcd import files, links, releases
+from weave.etcd import files, links, names
 from weave.files import write_if_changed
 from weave.sphinx_ext import base
 
@@ -36,9 +45,11 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     if not app.config.weave_etcd_source or not (is_needed or play.has_prompt(body)):
         return
     pane.add_to_page(app, context)
+    context["has_etcd"] = True
     scripts: dict[str, dict[str, str]] = {
         "etcd_file": {"root": "../" * page.count("/") or "./"},
         "etcd_links": {**PREFIXES, "etcd-folders": " ".join(links.ETCD_FOLDERS)},
+        "etcd_cards": {},
         **({"branches": {}} if '"b-compare"' in body else {}),
     }
     for name, data in scripts.items():
@@ -47,50 +58,51 @@ def _add_scripts(app: Sphinx, page: str, _: str, context: dict[str, Any], doctre
     app.add_css_file("pane/etcd.css", priority=900)
 
 
-def _script(root: Path, file: files.File) -> str:
-    licence = {"url": links.LICENCE_ADDRESS, "text": files.LICENCE}
-    older = partial(releases.verdicts, root, "function")
-    found = [
-        {**vars(one), "verdicts": list(map(vars, older(one.name, file.path)))}
-        for one in file.declarations()
-    ]
-    data = json.dumps(
-        {"credit": file.credit, "licence": licence, "lines": file.lines(), "declarations": found}
-    )
-    return f"(globalThis.BOOK_ETCD ??= {{}})[{json.dumps(file.path)}] = {data};\n"
+def _link_names(app: Sphinx, page: str, _: str, context: dict[str, Any], doctree: Any) -> None:
+    if context.get("has_etcd"):
+        go_links.add_to_page(app, page, context)
+        name_links.add_scripts(app, context)
 
 
-def _licence(repositories: dict[str, str]) -> str:
-    """Returns the credits and the licence, which is the same for both repositories."""
-    credits = "\n\n".join(one.credit for one in links.PINNED.values())
-    return f"{credits}\n\n{Path(repositories['etcd'], 'LICENSE').read_text(encoding='utf-8')}"
+def _write_notes(app: Sphinx, shown: list[files.File]) -> None:
+    notes, annotated = etcd_notes.Notes(app), {}
+    for file in [] if entry_pages.active() else shown:  # notes need all chapters and the last stage
+        try:
+            if found := notes.of(file):
+                annotated[file.path] = found
+        except WeaveError as error:
+            base.logger.warning("%s", error, type="weave")
+    variables = {"BOOK_ETCD_NOTES": annotated, "BOOK_ETCD_EXPLAINED": go_explanations.of_book(app)}
+    as_json = partial(json.dumps, ensure_ascii=False, default=vars)
+    script = "".join(f"globalThis.{name} = {as_json(data)};\n" for name, data in variables.items())
+    write_if_changed(Path(app.outdir, "_static", NOTES), script)
 
 
 def _write(app: Sphinx, exception: Exception | None) -> None:
     if exception or app.builder.format != "html":
         return
-    out, repositories = Path(app.outdir), app.config.weave_etcd_source
-    shutil.rmtree(out / links.SITE_FOLDER, ignore_errors=True)
-    (out / "_static" / NOTES).unlink(missing_ok=True)
+    root, out, repositories = Path(app.srcdir), Path(app.outdir), app.config.weave_etcd_source
     if not repositories:
+        shutil.rmtree(out / links.SITE_FOLDER, ignore_errors=True)
+        (out / "_static" / NOTES).unlink(missing_ok=True)
         return
-    notes = etcd_notes.Notes(app)
-    shown, annotated = [], {}
-    for path in notes.paths():
+    linked = []
+    for path in etcd_notes.Notes(app).paths():
         try:
-            shown.append(files.read(repositories, path))
-            if not entry_pages.active():  # the notes need all chapters, and the last stage
-                annotated[path] = notes.of(shown[-1])
+            linked.append(files.read(repositories, path))
         except WeaveError as error:
             base.logger.warning("%s", error, type="weave")
-    data = json.dumps(annotated, ensure_ascii=False)
-    write_if_changed(out / "_static" / NOTES, f"globalThis.BOOK_ETCD_NOTES = {data};\n")
-    if "bookext.edition" not in app.extensions:  # an edition uses the English site's files
-        # The byte order mark tells a browser the encoding of a text file.
-        write_if_changed(out / links.LICENCE_ADDRESS, "\ufeff" + _licence(repositories))
-        for file in shown:
-            script = _script(Path(app.srcdir), file)
-            write_if_changed(out / links.SITE_FOLDER / f"{file.path}.js", script)
+    _write_notes(app, linked)
+    if "bookext.edition" in app.extensions:  # an edition uses the English site's files
+        return
+    # The reader is waiting for the entry pages, and the next build adds the other files.
+    recorded = set() if entry_pages.active() else {*names.recorded(root).paths}
+    try:
+        others = [files.read(repositories, path) for path in recorded - {f.path for f in linked}]
+        etcd_scripts.write(root, out, repositories, linked + others)
+    except WeaveError as error:
+        base.logger.error("%s", error, type="weave")
+        app.statuscode = 1
 
 
 def setup(app: Sphinx) -> None:
@@ -99,4 +111,6 @@ def setup(app: Sphinx) -> None:
         app.connect("env-updated", _find_source)
     app.connect("doctree-read", etcd_notes.collect, priority=900)
     app.connect("html-page-context", _add_scripts)
+    app.connect("html-page-context", _link_names, priority=810)  # after name_links
+    go_links.setup(app)
     app.connect("build-finished", _write)

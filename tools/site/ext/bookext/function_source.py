@@ -80,5 +80,6 @@ def figure(branch: Branch, file: files.File, coloured: list[str]) -> str:
             title = _("etcd’s comment, {count} lines", count=len(rows))
             rows = [f"<details><summary>{title}</summary>", *rows, "</details>"]
         body += "".join(rows)
-    code = f'<div class="branch-go highlight">{body}</div>'
+    focusable = f'tabindex="0" role="group" aria-label="{branch.link.location}"'  # for names.js
+    code = f'<div class="branch-go highlight" {focusable}>{body}</div>'
     return f'<figure class="excerpt x-etcd" data-file="{file.path}">{code}</figure>'

@@ -155,9 +155,17 @@ def add_to_page(
     # A script, unlike JSON, also loads in a page that was opened from the disk.
     script = f"globalThis.BOOK_NAMES = {json.dumps(popups, ensure_ascii=False)};\n"
     write_if_changed(file, script)
+    add_scripts(app, context, f"{file.name}?v={digest(script)[:8]}")
+
+
+def add_scripts(app: Sphinx, context: dict[str, Any], address: str = "") -> None:
+    """Adds the cards' files once per page. `address` is that of the page's C++ definitions."""
+    if context.get("has_cards"):
+        return
+    context["has_cards"] = True
     if not any(mark in context["body"] for mark in glossary.SCRIPTS):
         app.add_js_file("terms.js", defer="defer")
-    attributes: dict[str, Any] = {"data-definitions": f"{file.name}?v={digest(script)[:8]}"}
+    attributes: dict[str, Any] = {"data-definitions": address} if address else {}
     app.add_js_file("names.js", defer="defer", **attributes)
     app.add_css_file("names.css", priority=900)
 

@@ -152,7 +152,7 @@ def setup(app: Sphinx) -> None:
     app.add_directive("symptoms-for", Audience)
     app.add_directive("symptom", Symptom)
     app.add_directive("symptom-list", SymptomList)
-    app.add_role("symptom", SymptomRole(innernodeclass=nodes.inline, warn_dangling=True))
+    app.add_role("symptom", SymptomRole(warn_dangling=True))
     app.connect("doctree-read", _collect)
     app.connect("env-updated", _outdated)
     app.connect("missing-reference", _resolve)

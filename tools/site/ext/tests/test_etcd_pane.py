@@ -96,9 +96,9 @@ The :etcd:`node's struct <node.go#L4>` is empty.
 """
 
 
-def build(root, out, mode):
+def build(root, out, mode, flags="-qW"):
     env = os.environ | {"XDG_CACHE_HOME": str(root / "cache"), "BOOK_ETCD_SOURCE": mode}
-    command = [sys.executable, "-m", "sphinx", "-qW", "-d", root / "doctrees", root, root / out]
+    command = [sys.executable, "-m", "sphinx", flags, "-d", root / "doctrees", root, root / out]
     subprocess.run(command, check=True, env=env)
     return (root / out / "chapters/front-door.html").read_text("utf-8")
 
@@ -125,8 +125,8 @@ def book(tmp_path_factory):
     return root
 
 
-def data(script):
-    return json.loads(script.read_text("utf-8").partition(" = ")[2].rstrip(";\n"))
+def data(script, line=0):
+    return json.loads(script.read_text("utf-8").split("\n")[line].partition(" = ")[2].rstrip(";"))
 
 
 def text(markup):
@@ -229,12 +229,12 @@ def test_an_incremental_build_adds_the_source_and_removes_every_trace_of_it(book
     assert not list((book / "changing/_static").glob("etcd*"))
 
 
-def run_in_browser(site, *words):
+def run_in_browser(site, *words, script="etcd_source.mjs"):
     browser = browsers.environment()
     if not browser["BOOK_CHROMIUM"] or not (ROOT / "node_modules/playwright-core").exists():
         pytest.skip("Chromium or its driver is not installed")
-    script = ROOT / "tools/site/pages_test/etcd_source.mjs"
-    subprocess.run(["node", script, site, *words], check=True, env=os.environ | browser)
+    command = ["node", ROOT / "tools/site/pages_test" / script, site, *words]
+    subprocess.run(command, check=True, env=os.environ | browser)
 
 
 def test_the_pane_works_in_a_browser(book):

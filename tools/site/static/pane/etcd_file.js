@@ -1,5 +1,5 @@
 // Loads one file of etcd on demand, draws it with the book's notes, and marks a range of its lines.
-// bookext/etcd_pane.py writes the data as scripts, because a page on the disk cannot fetch files.
+// The data is in scripts (bookext/etcd_scripts.py), because a page on the disk cannot fetch files.
 (() => {
   "use strict";
 
@@ -7,6 +7,7 @@
   const MIN_LINE_PX = 16;
   const MIN_HEADED_LINES = 4; // fewer lines get a heading only if they have a note
   const COMMENT = /^<span class="c1">\x2f\x2f/;
+  const NAME = /<a data-go=\x22([^:]+:\d+):\d+\x22/g;
   const ALIGNED = /\t| {6}|[^ \x2f] {2}|\|/; // a comment that is part of a table or a diagram
 
   const { make } = globalThis.BOOK_PANE;
@@ -15,7 +16,7 @@
   const edition = new URL(document.currentScript.dataset.root, location.href);
   const loading = new Map(); // a promise for each script's address
 
-  function load(url) {
+  function loadScript(url) {
     if (loading.has(url.href)) return loading.get(url.href);
     const loaded = new Promise((onload, onerror) => {
       document.head.append(make("script", { src: url.href, onload, onerror }));
@@ -25,10 +26,23 @@
     return loaded;
   }
 
+  /** Loads the notes and a file. Returns the file's data, or nothing if it cannot be loaded. */
+  async function load(path) {
+    await Promise.allSettled([
+      loadScript(new URL(`_static/etcd/${path}.js`, site)),
+      loadScript(new URL("_static/etcd-notes.js", edition)),
+    ]);
+    return globalThis.BOOK_ETCD?.[path];
+  }
+
+  /** Completes the tag of a name, which the script has in a short form. */
+  const nameTag = (tag, place) =>
+    `${tag} class="x-name" tabindex="-1" href="${globalThis.BOOK_ETCD_URL(place)}"`;
+
   /** Returns a line whose wrapped parts keep its indentation. The build has escaped `html`. */
   function row(html, index) {
     const [tabs] = /^\t*/.exec(html);
-    const text = html.slice(tabs.length);
+    const text = html.slice(tabs.length).replace(NAME, nameTag);
     const classes = COMMENT.test(text) && !ALIGNED.test(text) ? "etcd-line is-prose" : "etcd-line";
     const attributes = `class="${classes}" data-n="${index + 1}" style="--tabs:${tabs.length}"`;
     return `<div ${attributes}>${tabs && `<i>${tabs}</i>`}${text}\n</div>`;
@@ -67,11 +81,14 @@
   const headingHeight = (element) =>
     element?.closest(".etcd-part")?.firstElementChild.offsetHeight ?? 0;
 
-  /** Returns a branch's commentary from its function's page. Backquotes enclose code. */
+  /** Returns the nodes of a text in which backquotes enclose code. */
+  const prose = (text) =>
+    text.split("`").map((part, at) => (at % 2 ? make("code", {}, part) : part));
+
+  /** Returns a branch's commentary from its function's page. */
   function commentary({ url, text }) {
-    const parts = text.split("`").map((part, at) => (at % 2 ? make("code", {}, part) : part));
     const link = make("a", { href: new URL(url, edition) }, _("whole function"));
-    return make("p", { className: "etcd-commentary" }, ...parts, " ", link);
+    return make("p", { className: "etcd-commentary" }, ...prose(text), " ", link);
   }
 
   /** Returns what an older release has of a function, linked to its lines there. */
@@ -99,6 +116,10 @@
   }
 
   globalThis.BOOK_ETCD_FILE = class {
+    static load = load;
+    static prose = prose;
+    static edition = edition;
+
     title = make("a", { title: _("Open on GitHub") });
     code = make("div", { className: "etcd-code highlight", tabIndex: 0, role: "group" });
     footer = make("footer", {});
@@ -129,12 +150,9 @@
       this.title.href = place.url;
       if (place.path !== this.#path) {
         this.#say(_("Loading…"));
-        const [file] = await Promise.allSettled([
-          load(new URL(`_static/etcd/${place.path}.js`, site)),
-          load(new URL("_static/etcd-notes.js", edition)),
-        ]);
+        const file = await load(place.path);
         if (place !== this.#wanted) return;
-        if (file.status === "rejected") {
+        if (!file) {
           const link = make("a", { href: place.url }, _("Open on GitHub"));
           this.#say(_("This file could not be loaded."), " ", link);
           return;
@@ -152,6 +170,7 @@
       const { first } = this.#wanted;
       const marked = first >= top && this.#rows[first - 1]?.getBoundingClientRect();
       const line = marked && marked.top < this.code.getBoundingClientRect().bottom ? first : top;
+      this.code.dataset.line = line; // the arrow key of names.js starts there
       const { declarations } = globalThis.BOOK_ETCD[this.#path];
       const found = declarations.find((one) => one.first <= line && line <= one.last);
       const verdicts = found?.verdicts.map(verdict) ?? [];

@@ -11,7 +11,8 @@
   const { make } = pane;
   const _ = (text) => globalThis.BOOK_WORDS?.[text] || text;
   const { raft, etcd, etcdFolders } = document.currentScript.dataset;
-  const LINK = `article a:is([href^="${raft}"], [href^="${etcd}"])`;
+  const CARD = ".name-popup";
+  const LINK = `:is(article, ${CARD}) a:is([href^="${raft}"], [href^="${etcd}"]):not(.x-name)`;
 
   const file = new globalThis.BOOK_ETCD_FILE();
   const previous = make("button", { onclick: () => move(-1) }, _("Previous"));
@@ -77,14 +78,15 @@
     current?.classList.add("etcd-current");
   }
 
-  function show(place, link = null) {
+  async function show(place, link = null) {
     const item = link?.closest(STEP);
     step = item?.querySelector("a") === link ? item : null;
     tour.hidden = !step;
     if (step) describeStep();
     highlight(step?.firstElementChild ?? link);
     pane.open(view, link);
-    file.show(place);
+    await file.show(place);
+    file.code.dispatchEvent(new Event("etcd-shown", { bubbles: true }));
   }
 
   /** Shows a link's target. The pane adds only one entry to the history, so Back closes it. */
@@ -99,6 +101,15 @@
     show(place, link);
   }
 
+  /** Shows the target of a card's link in a new history entry, so that Back returns to the name. */
+  function followCard(link) {
+    const place = placeOf(link);
+    const name = document.querySelector("article .x-name[aria-describedby]"); // null in the pane
+    const section = (name ?? current)?.closest("section[id]")?.id;
+    history.pushState(null, "", `?etcd=${place.text}${section ? `#${section}` : location.hash}`);
+    show(place, name);
+  }
+
   function move(distance) {
     const steps = stepsOf(step);
     const target = steps[steps.indexOf(step) + distance];
@@ -108,7 +119,8 @@
   }
 
   function enter(link) {
-    follow(link);
+    if (link.closest(CARD)) followCard(link);
+    else follow(link);
     (step ? next : file.code).focus({ preventScroll: true });
   }
 
@@ -139,13 +151,13 @@
     if (!top) return;
     const link = target.closest(".etcd-note a[href]");
     if (link || top !== history.state?.top)
-      history.replaceState({ top, leftByNote: Boolean(link) }, "");
+      history.replaceState({ ...history.state, top, leftByNote: Boolean(link) }, "");
     if (link) link.search = `${link.search.split("&")[0]}&top=${top}`;
   }
 
   // Back restores a scroll offset, which misses the step if the reader had opened folds above it.
   if (history.state?.leftByNote) {
-    history.replaceState({ top: history.state.top }, "");
+    history.replaceState({ ...history.state, leftByNote: false }, "");
     addEventListener("load", () => setTimeout(() => current && pane.reveal(current)));
   }
 
@@ -170,12 +182,15 @@
   });
   body.addEventListener("keydown", (event) => {
     const distance = { ArrowLeft: -1, ArrowRight: 1 }[event.key];
-    if (step && distance && !hasModifier(event)) move(distance);
+    // In the file, the arrow keys move between its names.
+    if (step && distance && !hasModifier(event) && !file.code.contains(event.target))
+      move(distance);
   });
   for (const title of document.querySelectorAll(".b-walk > .walk-title")) {
     const onclick = () => enter(stepsOf(title)[0].querySelector("a"));
     title.prepend(make("button", { className: "etcd-start", onclick }, _("Tour the source")));
   }
+  globalThis.BOOK_ETCD_URL = (text) => parse(text).url;
   addEventListener("popstate", showAddressed);
   showAddressed();
 })();
