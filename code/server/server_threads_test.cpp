@@ -208,7 +208,9 @@ TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
   Waits waits;
   std::map<std::string, Error> errors;
   const auto propose = [&](const std::string& entry) {
-    errors[entry] = proposeAndWait({}, *server_, waits, 5, entry).error();
+    const auto [later, cancel] = csp::withTimeout({}, kLong);
+    errors[entry] = proposeAndWait(later, *server_, waits, 5, entry).error();
+    cancel();
   };
   raft::Term term = 1;
   raft::Index last = kSnapshotIndex;
@@ -240,6 +242,8 @@ TEST_F(ServerThreads, NoProposalThatIsReportedAsDroppedIsApplied) {
 
   receive({.type = MessageType::MsgTimeoutNow, .from = 2, .term = term});
   receive({.type = MessageType::MsgVoteResp, .from = 2, .term = ++term});
+  // A proposal can overtake the queued messages, and a follower would forward it.
+  ASSERT_TRUE(eventually([&] { return server_->lead() == 1; }));
   EXPECT_FALSE(server_->propose({}, "milk"));
   propose("eggs");  // exceeds the limit
   last += 2;        // the empty entry and milk
