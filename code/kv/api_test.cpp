@@ -320,6 +320,12 @@ TEST(HttpServer, StopsAfterItsHandlerIsDestroyed) {
 }
 
 // A Batcher needs the size, and a request's deadline counts from its arrival.
+TEST(Responses, AFullApplyQueueIsReportedAsADroppedProposal) {
+  const auto full = raftnet::responseFor(make_error_code(std::errc::no_buffer_space));
+  EXPECT_EQ(full.status, 503);
+  EXPECT_EQ(full.body, raftnet::responseFor(base::Errc::ProposalDropped).body);
+}
+
 TEST(HttpCall, ReportsItsSizeAndArrivalTime) {
   std::size_t size = 0;
   raftnet::HttpRequest request;

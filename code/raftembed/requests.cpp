@@ -66,7 +66,7 @@ void Requests::onProposed(std::uint64_t sequence, base::Error error,
   const csp::MutexLock lock(lock_);
   const auto request = waiting_.find(sequence);
   if (request == waiting_.end()) return;
-  if (error == base::Errc::ProposalDropped) {
+  if (error == base::Errc::ProposalDropped || error == std::errc::no_buffer_space) {
     return finish(request, rejected("this replica is overloaded or has lost its leader"));
   }
   // The node may have taken the proposal just before its context ended.

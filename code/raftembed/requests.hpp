@@ -3,9 +3,10 @@
 //   add ──> queued ──take──> proposing ──onProposed──> proposed ──onApplied──> Applied
 //
 // A command is Rejected only if it is certain to be in no log: it was still queued, or
-// Server::propose has returned ProposalDropped. Every other failure is Unknown. After a
-// timeout or a stop the entry may still be committed. Even after its term has ended, a
-// delayed message may deliver it, or a leader's snapshot may have contained it.
+// Server::propose has returned ProposalDropped or no_buffer_space. Every other failure is
+// Unknown. After a timeout or a stop the entry may still be committed. Even after its
+// term has ended, a delayed message may deliver it, or a leader's snapshot may have
+// contained it.
 //
 // Invariants:
 // - take() returns a command at most once, so the command is applied at most once.

@@ -66,6 +66,12 @@ TEST_F(PendingRequests, OnlyRaftsOwnRejectionOfAProposalIsCertain) {
                                  Outcome::Unknown}));
 }
 
+TEST_F(PendingRequests, AFullApplyQueueIsACertainRejection) {
+  add();
+  propose(std::make_error_code(std::errc::no_buffer_space));
+  EXPECT_EQ(outcomes_, Outcomes{Outcome::Rejected});
+}
+
 TEST_F(PendingRequests, ATimeoutRejectsOnlyQueuedCommandsWhichAreThenNeverProposed) {
   for (const char* command : {"proposed", "proposing", "queued"}) add(command);
   add("later", 1);

@@ -54,6 +54,9 @@ inline HttpResponse serverOverloaded() {
 /// Returns 204 if there is no error, and otherwise 503 with the error's message. After a
 /// 503, a write may or may not have been applied.
 inline HttpResponse responseFor(base::Error error) {
+  if (error == std::errc::no_buffer_space) {  // the apply queue is full
+    return textResponse(503, "raft proposal dropped");
+  }
   return error ? textResponse(503, error.message()) : HttpResponse{.status = 204};
 }
 

@@ -21,8 +21,10 @@ namespace server {
 /// is applied first, unless the former leader forwards the entry after a leadership
 /// transfer.
 ///
-/// Only `submit` returns ProposalDropped, after which a retry is safe. After any other
-/// error, the entry may have been applied or may be applied later.
+/// An error that proves that nothing was proposed, such as ProposalDropped or
+/// std::errc::no_buffer_space, can only come from `submit`, and is returned unchanged.
+/// After Stopped, TimeoutDueToLeaderFail or the error of `ctx`, the entry may have been
+/// applied or may be applied later.
 template <class T, class Submit>
 Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                         std::uint64_t id, Submit submit) {
@@ -49,7 +51,7 @@ Result<T> submitAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& wa
 
 /// Proposes one entry that contains the request ID `id`, waits as submitAndWait() does,
 /// and counts the proposal in the server's metrics. A retry after any error but
-/// ProposalDropped can apply the entry twice.
+/// ProposalDropped and std::errc::no_buffer_space can apply the entry twice.
 template <class T>
 Result<T> proposeAndWait(const csp::Context& ctx, Server& server, WaitsFor<T>& waits,
                          std::uint64_t id, std::string entry) {

@@ -68,9 +68,9 @@ class Server final : public rafthttp::Raft {
   ~Server() override { stop(); }
 
   /// Proposes an entry, as node::Node does, without waiting until it is applied. Returns
-  /// ProposalDropped while the apply queue is full.
+  /// std::errc::no_buffer_space, and proposes nothing, while the apply queue is full.
   Error propose(const csp::Context& ctx, std::string data) {
-    if (!driver_->acceptsProposals()) return base::Errc::ProposalDropped;
+    if (!driver_->acceptsProposals()) return make_error_code(std::errc::no_buffer_space);
     return transfer_.pass(ctx, [&] { return node_->propose(ctx, std::move(data)); });
   }
 

@@ -517,6 +517,7 @@ TEST_F(ServerCalls, FullApplyQueueRejectsProposalsButNotTheLeadershipCheck) {
   ASSERT_FALSE(server_->propose({}, std::string(100, 'x')));
   ASSERT_TRUE(eventually(
       [&] { return server_->proposeAll({}, {{}}) == std::errc::no_buffer_space; }));
+  EXPECT_EQ(server_->propose({}, "tea"), std::errc::no_buffer_space);
   receive({.type = MessageType::MsgProp, .from = 2, .entries = {{.data = "dropped"}}});
   EXPECT_FALSE(hasEvent("MsgProp"));
   EXPECT_TRUE(eventually([&] {

@@ -51,7 +51,7 @@ TEST_F(BlockedApplications, MakeTheServerRejectProposalsUntilTheQueueDrains) {
     ASSERT_FALSE(server(1).linearizableReadNotify(later.context));
     auto blocked = up_.at(1)->lines.block();
     EXPECT_TRUE(eventually([&] {
-      return server(1).propose(later.context, "tea") == base::Errc::ProposalDropped;
+      return server(1).propose(later.context, "tea") == std::errc::no_buffer_space;
     }));
     blocked.unlock();
     add(1, line);
