@@ -18,6 +18,7 @@
 #include "etcdserver/rpc/responses.hpp"
 #include "etcdserverpb/maintenance.hpp"
 #include "raftdaemon/admin_api.hpp"
+#include "server/offer.hpp"
 
 namespace etcdserver {
 
@@ -112,6 +113,11 @@ V3Server::V3Server(Service service)
     RAFT_CHECK(findMethodRule(method) != nullptr, "every method has an access rule");
   }
 #endif
+  sweep_.emplace(server::kMaxOfferTime, [this] {
+    for (const auto& queue : queues_) {
+      queue->extract([](const Job& job) { return job.call->isOver(); });
+    }
+  });
 }
 
 #if STAGE >= JOIN_ETCD
@@ -130,6 +136,7 @@ grpc::Handle V3Server::queueFor(Answer answer, const raftnet::BatchOptions& opti
         grpc::Call& call = *jobs.front().call;
         if (!call.isOver()) answer(service_, call);
       });
+  queues_.push_back(queue);
   return [queue](CallPtr call) { queue->add({std::move(call)}); };
 }
 

@@ -13,10 +13,13 @@
 
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <vector>
 
+#include "csp/repeating_timer.hpp"
 #if STAGE >= JOIN_ETCD
 #include "etcdserver/peers/mixed_cluster.hpp"
 #endif
@@ -94,6 +97,8 @@ class V3Server {
       }};
 #endif
   std::map<std::string, grpc::Handle> methods_;
+  std::vector<std::shared_ptr<raftnet::Batcher<Job>>> queues_;  // those of queueFor()
+  std::optional<csp::RepeatingTimer> sweep_;  // frees the calls of departed clients
 #if STAGE >= WATCH
   // concurrency_ calls the other services, so it must be destroyed before them.
   Concurrency concurrency_{service_, [this](auto call) { take(std::move(call)); }};

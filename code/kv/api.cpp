@@ -53,22 +53,6 @@ Queue newBatchingQueue(const Pool& pool, WorkClass workClass,
   return std::make_shared<Batcher<HttpCall>>(pool, options, std::move(serve));
 }
 
-#if STAGE >= API
-// During an outage, all workers wait for Raft. The calls of departed clients would
-// meanwhile keep their memory and their connections, and so exclude other clients.
-Queue withoutDeparted(const Queue& queue,
-                      const std::function<bool(const HttpRequest&)>& hasLeft) {
-  const auto sweep = [queue, hasLeft] {
-    const auto isDeparted = [&](const HttpCall& call) { return hasLeft(call.request()); };
-    for (HttpCall& call : queue->extract(isDeparted)) {
-      call.answer(raftnet::responseFor(base::Errc::Canceled));
-    }
-  };
-  const auto timer = std::make_shared<csp::RepeatingTimer>(server::kMaxOfferTime, sweep);
-  return {timer, queue.get()};  // the result owns the timer, which owns the queue
-}
-
-#endif
 // For requests whose cost grows with the store. They are served one at a time.
 Queue newSlowQueue(const Pool& pool,
                    const std::function<HttpResponse(const HttpRequest&)>& respond) {
@@ -78,7 +62,7 @@ Queue newSlowQueue(const Pool& pool,
   };
   const Queue queue = std::make_shared<Batcher<HttpCall>>(pool, options, serve);
 #if STAGE >= API
-  return withoutDeparted(queue, &HttpRequest::isOver);
+  return raftdaemon::withoutDeparted(queue);
 #else
   return queue;
 #endif
@@ -130,12 +114,10 @@ base::Result<csp::Unit> offerChanges(const csp::Context& ctx, server::Server& se
     }
     return !calls.empty();
   };
-  const auto applied = server::offerAndWait(
+  return server::offerAndWait(
       ctx, server, store.applied, together.id,
       [&] { return together.encode(server.format()); },
       [&] { return std::ranges::none_of(calls, isDeparted); }, dropDeparted);
-  const bool isQueueFull = applied.error() == std::errc::no_buffer_space;
-  return isQueueFull ? Error(base::Errc::ProposalDropped) : applied;
 }
 
 #endif
@@ -196,11 +178,10 @@ raftnet::HttpServer::Handle newApi(const Flags& flags, server::Server& server,
   const auto others = raftdaemon::newMemberApi(
       flags, server, {.paths = kPaths, .metrics = metrics, .workers = pool});
 #if STAGE >= API
-  const Queue writers = withoutDeparted(
+  const Queue writers = raftdaemon::withoutDeparted(
       newWriters(pool, server, store),
       [&server](const auto& request) { return server.hasLeft(request, request.came); });
-  const Queue readers =
-      withoutDeparted(newReaders(pool, server, store), &HttpRequest::isOver);
+  const Queue readers = raftdaemon::withoutDeparted(newReaders(pool, server, store));
 #else
   const Queue writers = newWriters(pool, server, store);
   const Queue readers = newReaders(pool, server, store);

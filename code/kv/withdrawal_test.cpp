@@ -131,6 +131,13 @@ TEST_F(DepartedClients, LoseAWriteThatWaitedInTheSocketButNotAYoungOne) {
   EXPECT_EQ(store.get("old"), "patient");
 }
 
+TEST_F(DepartedClients, AreFreedBehindOtherMembershipChanges) {
+  for (int i = 0; i < 5; ++i) {  // there are four workers
+    send("POST /members", R"({"peerURLs": ["http://127.0.0.1:2"], "isLearner": true})");
+  }
+  EXPECT_EQ(leave(send("DELETE /members/9?old", "")), "503");
+}
+
 TEST_F(DepartedClients, LoseTheirMembershipChange) {
   const int operatorSocket =
       send("POST /members", R"({"peerURLs": ["http://127.0.0.1:2"], "isLearner": true})");

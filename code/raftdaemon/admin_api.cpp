@@ -13,6 +13,9 @@
 #include "raftnet/batcher.hpp"
 #include "raftnet/responses.hpp"
 #include "server/membership/json_text.hpp"
+#if STAGE >= API
+#include "server/offer.hpp"
+#endif
 
 namespace raftdaemon {
 namespace {
@@ -64,6 +67,21 @@ raftnet::HttpResponse answer(const raftnet::HttpRequest& request, const Flags& f
 
 }  // namespace
 
+#if STAGE >= API
+HttpQueue withoutDeparted(
+    const HttpQueue& queue,
+    const std::function<bool(const raftnet::HttpRequest&)>& hasLeft) {
+  const auto sweep = [queue, hasLeft] {
+    const auto isDeparted = [&](const HttpCall& call) { return hasLeft(call.request()); };
+    for (HttpCall& call : queue->extract(isDeparted)) {
+      call.answer(raftnet::responseFor(base::Errc::Canceled));
+    }
+  };
+  const auto timer = std::make_shared<csp::RepeatingTimer>(server::kMaxOfferTime, sweep);
+  return {timer, queue.get()};  // the result owns the timer, which owns the queue
+}
+
+#endif
 raftnet::HttpServer::Handle newMemberApi(const Flags& flags, server::Server& server,
                                          const ApplicationInfo& application) {
   const auto serve = [&server, flags, application](std::vector<HttpCall> calls) {
@@ -73,8 +91,12 @@ raftnet::HttpServer::Handle newMemberApi(const Flags& flags, server::Server& ser
   };
   const auto check = [&server](auto calls) { answerHealth(std::move(calls), server); };
   const auto newQueue = [&](raftnet::BatchOptions options, Batcher<HttpCall>::Serve use) {
-    return std::make_shared<Batcher<HttpCall>>(application.workers, options,
-                                               std::move(use));
+    const auto queue =
+        std::make_shared<Batcher<HttpCall>>(application.workers, options, std::move(use));
+#if STAGE >= API
+    if (options.workClass != WorkClass::Short) return withoutDeparted(queue);
+#endif
+    return queue;
   };
   const auto readers = newQueue({WorkClass::Short, 2}, serve);
   const auto changes = newQueue({WorkClass::Slow, 4}, serve);

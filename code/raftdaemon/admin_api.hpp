@@ -18,6 +18,9 @@
 #include <string>
 
 #include "raftdaemon/flags.hpp"
+#if STAGE >= API
+#include "raftnet/batcher.hpp"
+#endif
 #include "raftnet/http_server.hpp"
 #include "raftnet/worker_pool.hpp"
 #include "server/server.hpp"
@@ -46,4 +49,16 @@ struct ApplicationInfo {
 raftnet::HttpServer::Handle newMemberApi(const Flags& flags, server::Server& server,
                                          const ApplicationInfo& application = {});
 
+#if STAGE >= API
+/// A queue of HTTP calls.
+using HttpQueue = std::shared_ptr<raftnet::Batcher<raftnet::HttpCall>>;
+
+/// Returns `queue` with a timer that ends the waiting calls whose clients have left.
+/// During an outage, all workers wait for Raft, and those calls would keep their memory
+/// and their connections. `hasLeft` must not block.
+HttpQueue withoutDeparted(const HttpQueue& queue,
+                          const std::function<bool(const raftnet::HttpRequest&)>&
+                              hasLeft = &raftnet::HttpRequest::isOver);
+
+#endif
 }  // namespace raftdaemon

@@ -3,6 +3,7 @@
 #include "etcdserver/monitoring/probes.hpp"
 
 #include <algorithm>
+#include <memory>
 #include <string>
 #include <tuple>
 #include <utility>
@@ -78,9 +79,12 @@ bool isExcluded(const raftnet::HttpRequest& request, std::string_view name) {
 Probes::Probes(const Service& service)
     : service_(service),
       local_(service.workers, {}, [this](auto calls) { respond(calls.front(), {}); }),
-      linearizable_(service.workers,
-                    {raftnet::WorkClass::Consensus, 1, raftnet::kMaxBatchBytes},
-                    [this](auto calls) { readAndRespond(std::move(calls)); }) {}
+      linearizable_(raftdaemon::withoutDeparted(
+          std::make_shared<raftnet::Batcher<raftnet::HttpCall>>(
+              service.workers,
+              raftnet::BatchOptions{raftnet::WorkClass::Consensus, 1,
+                                    raftnet::kMaxBatchBytes},
+              [this](auto calls) { readAndRespond(std::move(calls)); }))) {}
 
 void Probes::take(raftnet::HttpCall call) {
   const raftnet::HttpRequest& request = call.request();
@@ -94,7 +98,7 @@ void Probes::take(raftnet::HttpCall call) {
   const bool needsQuorum = std::ranges::any_of(kProbeChecks, [&](const auto& check) {
     return check.run == checkLinearizableRead && isSelected(check, request);
   });
-  (needsQuorum ? linearizable_ : local_).add(std::move(call));
+  (needsQuorum ? *linearizable_ : local_).add(std::move(call));
 }
 
 void Probes::readAndRespond(std::vector<raftnet::HttpCall> calls) const {

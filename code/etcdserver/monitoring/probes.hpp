@@ -17,6 +17,7 @@
 #include <vector>
 
 #include "etcdserver/rpc/service.hpp"
+#include "raftdaemon/admin_api.hpp"
 
 namespace etcdserver {
 
@@ -40,7 +41,7 @@ class Probes {
 
   const Service service_;
   raftnet::Batcher<raftnet::HttpCall> local_;
-  raftnet::Batcher<raftnet::HttpCall> linearizable_;  // one read serves a whole batch
+  const raftdaemon::HttpQueue linearizable_;  // one read serves a whole batch
 };
 
 }  // namespace etcdserver

@@ -4,6 +4,7 @@
 #include <sys/socket.h>
 
 #include <cstdint>
+#include <deque>
 #include <string>
 #include <thread>
 #include <vector>
@@ -164,6 +165,49 @@ TEST(DepartedClient, ItsReadIsFreedDuringTheOutage) {
   const RecordingPtr queued = member.ask(kRange, pb::RangeRequest{"a"});
   queued->hasLeft = true;
   EXPECT_EQ(queued->result(), "dropped");
+  member.server.stop();
+}
+
+TEST(DepartedClient, ItsCallIsFreedFromTheQueueOfItsMethod) {
+  WritingMember member;
+  member.etcds.depose();
+  const auto leaveBehindOthers = [&](const char* method, const auto& request) {
+    for (int i = 0; i < 5; ++i) member.ask(method, request);  // at most four workers
+    const RecordingPtr queued = member.ask(method, request);
+    queued->hasLeft = true;
+    return queued->result();
+  };
+  EXPECT_EQ(leaveBehindOthers(kLeaseTimeToLive, pb::LeaseTimeToLiveRequest{5}),
+            "dropped");
+  EXPECT_EQ(leaveBehindOthers(kMemberList, pb::MemberListRequest{true}), "dropped");
+  EXPECT_EQ(leaveBehindOthers(kMemberRemove, pb::MemberRequest{9}), "dropped");
+}
+
+TEST(DepartedClient, ItsReadinessProbeIsFreedDuringTheOutage) {
+  WritingMember member;
+  member.etcds.depose();
+  Probes probes({member.flags, member.server, member.etcds.store(1)});
+  csp::Atomic<int> queued = 0;
+  const auto http = *raftnet::HttpServer::open("http://127.0.0.1:0", [&](auto call) {
+    call.request().came = member.arrival;
+    call.request().timeToRead = 1h;  // a hang-up counts at once
+    probes.take(std::move(call));
+    ++queued;
+  });
+  // Each request fills a batch, so the worker has one and the third has to wait.
+  const std::string request = base::text(
+      "GET /readyz HTTP/1.1\r\nHost: h\r\nContent-Length: ", raftnet::kMaxBatchBytes,
+      "\r\n\r\n", std::string(raftnet::kMaxBatchBytes, 'x'));
+  std::deque<grpc::test::ByHand> clients;
+  for (int i = 1; i <= 3; ++i) {
+    EXPECT_TRUE(clients.emplace_back(base::text("http://127.0.0.1:", http->port()))
+                    .send(request));
+    EXPECT_TRUE(eventually([&] { return queued == i; }));
+  }
+  ::shutdown(clients.back().socket.get(), SHUT_WR);
+  std::string status(12, ' ');
+  ::recv(clients.back().socket.get(), status.data(), status.size(), MSG_WAITALL);
+  EXPECT_EQ(status, "HTTP/1.1 503");
   member.server.stop();
 }
 
