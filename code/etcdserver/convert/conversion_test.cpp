@@ -423,6 +423,28 @@ TEST_F(Conversion, NoLeaseCheckpointReachesEtcd) {
   EXPECT_EQ(state().leases.at(7).remainingTtl, 0);
 }
 
+TEST_F(Conversion, ALoggedPutAfterAnOpenEndedDeletionConvertsUnlessItKeepsTheValue) {
+  const auto deleteAndPut = [&](const etcdserverpb::PutRequest& put) {
+    const etcdserverpb::DeleteRangeRequest fromA{"a", std::string(1, '\0')};
+    return history.request(etcdserverpb::TxnRequest{{}, {{fromA}, {put}}, {}});
+  };
+  history.put("old");
+  const raft::Index accepted = deleteAndPut({.key = "k", .value = "new"});
+  for (const raft::Index commit : {accepted - 1, accepted}) {
+    ownDisk = {};
+    history.writeRaftetcdFiles(ownDisk, commit);
+    ASSERT_EQ(toEtcd(), "");
+  }
+  EXPECT_EQ(state().kv.range({.key = "k"})->at(0).value, "new");
+  stopEtcd(0, accepted - 1, accepted);
+  EXPECT_EQ(fromEtcd(), "");
+
+  deleteAndPut({.key = "k", .ignoreValue = true});
+  ownDisk = {};
+  history.writeRaftetcdFiles(ownDisk, accepted);
+  EXPECT_THAT(toEtcd(), HasSubstr("deletes a key and then updates it"));
+}
+
 TEST_F(Conversion, WrittenFilesSurviveAPowerCut) {
   stopEtcd(0, 3, history.put());
   ASSERT_EQ(fromEtcd(), "");

@@ -57,7 +57,7 @@ const char* obstacleIn(const raftpb::Entry& entry, rafthttp::Version cluster) {
   }
   etcdserverpb::InternalRaftRequest decoded = *apply::requestIn(entry);
   if (apply::checkStringsForEtcd(decoded)) return "has an invalid name or password";
-  if (prepareForEtcd(decoded.request)) return "deletes a key and then updates it";
+  if (keepsDeletedKey(decoded.request)) return "deletes a key and then updates it";
   return setsCheckpoint(decoded.request) ? "is a lease checkpoint" : nullptr;
 }
 

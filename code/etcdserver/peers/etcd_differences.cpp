@@ -61,8 +61,10 @@ void extend(DeletedFrom& deleted, DeletedFrom more) {
   if (more && (!deleted || *more < *deleted)) deleted = more;
 }
 
-// A put cannot keep the value or the lease of a key that its transaction has deleted.
-bool keepsDeletedKey(const pb::TxnRequest& r, DeletedFrom& deleted) {
+// Returns whether a put that `counts` may follow a deletion of its key. check() has
+// rejected that order unless the deletion extends to the end of the keyspace.
+bool putsDeletedKey(const pb::TxnRequest& r, bool (*counts)(const pb::PutRequest&),
+                    DeletedFrom& deleted) {
   const DeletedFrom before = deleted;
   for (const auto* steps : {&r.success, &r.failure}) {
     DeletedFrom inBranch = before;
@@ -70,10 +72,9 @@ bool keepsDeletedKey(const pb::TxnRequest& r, DeletedFrom& deleted) {
       if (const auto* erase = std::get_if<pb::DeleteRangeRequest>(&step)) {
         if (erase->rangeEnd == std::string(1, '\0')) extend(inBranch, erase->key);
       } else if (const auto* put = std::get_if<pb::PutRequest>(&step)) {
-        const bool keeps = put->ignoreValue || put->ignoreLease;
-        if (keeps && inBranch && put->key >= *inBranch) return true;
+        if (counts(*put) && inBranch && put->key >= *inBranch) return true;
       } else if (const auto* inner = std::get_if<pb::TxnRequest>(&step)) {
-        if (keepsDeletedKey(*inner, inBranch)) return true;
+        if (putsDeletedKey(*inner, counts, inBranch)) return true;
       }
     }
     extend(deleted, inBranch);
@@ -124,12 +125,24 @@ std::string disagreementAbout(const server::Versions& versions,
   return {};
 }
 
+// etcd applies a deletion and a later put of one key, but a compaction at that revision
+// then loses the key: etcd#22376.
 base::Error prepareForEtcd(pb::Request& request) {
   auto* txn = std::get_if<pb::TxnRequest>(&request);
   if (txn == nullptr) return {};
   keepOnlyTargetOperands(*txn);
   DeletedFrom deleted;
-  return keepsDeletedKey(*txn, deleted) ? pb::Errc::DuplicateKey : base::Error();
+  const auto any = [](const pb::PutRequest&) { return true; };
+  return putsDeletedKey(*txn, any, deleted) ? pb::Errc::DuplicateKey : base::Error();
+}
+
+bool keepsDeletedKey(const pb::Request& request) {
+  const auto* txn = std::get_if<pb::TxnRequest>(&request);
+  const auto keeps = [](const pb::PutRequest& r) {
+    return r.ignoreValue || r.ignoreLease;
+  };
+  DeletedFrom deleted;
+  return txn != nullptr && putsDeletedKey(*txn, keeps, deleted);
 }
 
 bool writesWithReversedRange(const pb::Request& request) {

@@ -23,8 +23,13 @@ std::string disagreementAbout(const server::Versions& versions,
                               const etcdserverpb::Request& request);
 
 /// Prepares a valid request for the log in a way that every release of etcd needs, even
-/// if no etcd is a member yet. Returns an error if an etcd could not apply the request.
+/// if no etcd is a member yet. Returns DuplicateKey for a transaction that may delete
+/// to the end of the keyspace and then put a key in that range, which etcd can lose.
 base::Error prepareForEtcd(etcdserverpb::Request& request);
+
+/// Returns whether such a put also keeps the deleted key's value or lease. etcd cannot
+/// apply that transaction, whereas it applies the others that prepareForEtcd() rejects.
+bool keepsDeletedKey(const etcdserverpb::Request& request);
 
 /// Returns whether `request` is a transaction that writes, and that names a range whose
 /// end is below its start. Whether etcd permits that range to a user who lacks the role

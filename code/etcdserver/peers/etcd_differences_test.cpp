@@ -5,6 +5,7 @@
 #include <gmock/gmock.h>
 
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "apply/requests_test.hpp"
@@ -73,15 +74,47 @@ TEST(EtcdDifferences, APutCannotKeepTheValueOfAKeyThatItsTransactionHasDeleted) 
   const etcdserverpb::DeleteRangeRequest fromK{"k", std::string(1, '\0')};
   const etcdserverpb::PutRequest keepK{.key = "k", .ignoreValue = true};
   const etcdserverpb::PutRequest keepA{.key = "a", .ignoreLease = true};
-  const auto isRejected = [](etcdserverpb::Request request) {
-    return prepareForEtcd(request) == etcdserverpb::Errc::DuplicateKey;
-  };
-  EXPECT_TRUE(isRejected(txnOf({}, {{fromK}, {keepK}})));
+  EXPECT_TRUE(keepsDeletedKey(txnOf({}, {{fromK}, {keepK}})));
   EXPECT_TRUE(
-      isRejected(txnOf({}, {{txnOf({}, {}, {{fromK}})}, {txnOf({}, {{keepK}})}})));
-  EXPECT_FALSE(isRejected(txnOf({}, {{keepK}, {fromK}})));
-  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}}, {{keepK}})));
-  EXPECT_FALSE(isRejected(txnOf({}, {{fromK}, {keepA}, {putOf("k", "1")}})));
+      keepsDeletedKey(txnOf({}, {{txnOf({}, {}, {{fromK}})}, {txnOf({}, {{keepK}})}})));
+  EXPECT_FALSE(keepsDeletedKey(txnOf({}, {{keepK}, {fromK}})));
+  EXPECT_FALSE(keepsDeletedKey(txnOf({}, {{fromK}}, {{keepK}})));
+  EXPECT_FALSE(keepsDeletedKey(txnOf({}, {{fromK}, {keepA}, {putOf("k", "1")}})));
+}
+
+TEST(EtcdDifferences, APutCannotFollowADeletionToTheEndOfTheKeyspace) {
+  using Steps = std::vector<etcdserverpb::RequestOp>;
+  const std::string zero(1, '\0');
+  const auto from = [&](const std::string& key) {
+    return etcdserverpb::RequestOp{etcdserverpb::DeleteRangeRequest{key, zero}};
+  };
+  const auto put = [](const std::string& key) {
+    return etcdserverpb::RequestOp{putOf(key, "1")};
+  };
+  const auto nested = [](Steps success, Steps failure = {}) {
+    return etcdserverpb::RequestOp{txnOf({}, std::move(success), std::move(failure))};
+  };
+  const std::pair<Steps, bool> isRejected[] = {
+      {{from("k"), put("k")}, true},
+      {{from("k"), put("\xff")}, true},
+      {{from(zero), put(zero)}, true},  // the prefix "" is sent as this range
+      {{from("x"), from("k"), from("y"), put("m")}, true},
+      {{from("k"), put("m"), from("k")}, true},
+      {{from("k"), nested({}, {nested({put("m")})})}, true},
+      {{nested({}, {nested({from("k")})}), put("m")}, true},
+      {{nested({from("k")}), nested({}, {put("m")})}, true},
+      {{nested({from("k"), put("m")})}, true},
+      {{from("k"), put("j")}, false},
+      {{put("m"), from("k")}, false},
+      {{nested({put("m")}), nested({from("k")})}, false},
+      {{nested({from("k")}, {put("m")})}, false}};
+  for (int row = 0; const auto& [steps, expected] : isRejected) {
+    for (etcdserverpb::Request request : {txnOf({}, steps), txnOf({}, {}, steps)}) {
+      EXPECT_EQ(prepareForEtcd(request) == etcdserverpb::Errc::DuplicateKey, expected)
+          << "row " << row;
+    }
+    ++row;
+  }
 }
 
 TEST(EtcdDifferences, FindsAReversedRangeAtAnyDepth) {

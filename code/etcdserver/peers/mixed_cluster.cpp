@@ -19,6 +19,18 @@
 #include "server/version/etcd_fixes.hpp"
 
 namespace etcdserver {
+namespace {
+
+bool needsAlarm(const Service& service) {
+  if (service.quota() == 0 || service.size() < service.quota()) return false;
+  const bool isShrinking =
+      service.backend.readKeys([](const mvcc::Store& kv) { return kv.isCompacting(); });
+  return !isShrinking &&
+         !std::ranges::contains(service.backend.summary().alarms, pb::AlarmType::NoSpace,
+                                &pb::AlarmMember::alarm);
+}
+
+}  // namespace
 
 ClientVersions clientVersions(const server::Server& server) {
   rafthttp::Version cluster = server.versions().cluster;
@@ -47,7 +59,7 @@ void EtcdMonitor::run() {
                      csp::recv(service_.server.done(), [] { return false; }))) {
     const server::Versions versions = service_.server.versions();
     warn(versions);
-    if (!versions.etcds().empty()) enforceQuota();
+    if (!versions.peers.empty()) enforceQuota();
   }
 }
 
@@ -86,17 +98,22 @@ void EtcdMonitor::warn(const server::Versions& versions) {
   }
 }
 
-// An etcd admits writes by its own quota, so this member's memory would have no limit. As
-// in etcd, only growth raises the alarm, so that an operator can disarm it.
+// Each member admits writes by its own quota, so a peer with a larger quota could fill
+// this member's memory. As in etcd, only growth raises the alarm, so that an operator can
+// disarm it.
 void EtcdMonitor::enforceQuota() {
   const std::int64_t bytes = service_.size();
   const bool hasGrown = std::exchange(checkedBytes_, bytes) < bytes;
-  if (!hasGrown || service_.quota() == 0 || bytes < service_.quota()) return;
-  const bool isShrinking =
-      service_.backend.readKeys([](const mvcc::Store& kv) { return kv.isCompacting(); });
-  const pb::AlarmMember ours{service_.server.peer().id, pb::AlarmType::NoSpace};
-  if (isShrinking || service_.backend.summary().alarms.contains(ours)) return;
-  const pb::AlarmRequest alarm{pb::AlarmAction::Activate, ours.memberId, ours.alarm};
+  if (!hasGrown || !needsAlarm(service_)) return;
+  // A member that replays its log passes through sizes that a later compaction has
+  // undone.
+  const auto [soon, cancel] = csp::withTimeout({}, raftnet::kRequestTimeout);
+  const Error error = service_.server.linearizableReadNotify(soon);
+  cancel();
+  if (error) checkedBytes_ = 0;  // the next round tries again
+  if (error || !needsAlarm(service_)) return;
+  const pb::AlarmRequest alarm{pb::AlarmAction::Activate, service_.server.peer().id,
+                               pb::AlarmType::NoSpace};
   write_(std::make_unique<InnerCall>(nullptr, kAlarm, pb::marshal(alarm),
                                      [](std::string_view) { return false; }));
 }

@@ -26,7 +26,8 @@ ClientVersions clientVersions(const server::Server& server);
 Error prepareForNewMember(const Service& service, const csp::Context& ctx);
 
 /// Watches over a mixed cluster on its own thread. It warns about each etcd release that
-/// lacks a fix, and it raises the NOSPACE alarm for writes that etcds have admitted.
+/// lacks a fix, and it raises the NOSPACE alarm for writes that other members, etcds or
+/// not, have admitted.
 class EtcdMonitor {
  public:
   /// `write` receives the calls of the Alarm method.

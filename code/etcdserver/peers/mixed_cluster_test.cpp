@@ -108,6 +108,24 @@ TEST_F(AmongEtcds, AWriteThatAnEtcdAdmittedRaisesTheAlarm) {
   }));
 }
 
+TEST_F(AmongEtcds, APutAfterAnOpenEndedDeletionIsNotProposedButIsAppliedFromTheLog) {
+  const pb::DeleteRangeRequest fromA{"a", std::string(1, '\0')};
+  const pb::TxnRequest txn = txnOf({}, {{fromA}, {putOf("b", "new")}});
+  etcds_.put(1, "b", "old");
+  etcds_.put(1, "c", "old");
+  EXPECT_EQ(etcds_.status(1, kTxn, txn), statusOf(pb::Errc::DuplicateKey));
+  EXPECT_EQ(etcds_.get(1), "b=old c=old ");
+  proposeAsEtcd(txn);
+  EXPECT_TRUE(eventually([&] { return etcds_.get(1) == "b=new "; }));
+}
+
+TEST(MemberQuota, AWriteThatAnotherRaftetcdAdmittedRaisesTheAlarm) {
+  Etcds etcds(2, {.limits = {.isEtcdMember = true}, .quotaBytes = 10'000});
+  const pb::PutRequest put{.key = "k", .value = std::string(20'000, 'v')};
+  ASSERT_FALSE(etcds.server(1).propose({}, std::string(entryOf(1, put).data.view())));
+  EXPECT_TRUE(eventually([&] { return !etcds.store(2).summary().alarms.empty(); }));
+}
+
 TEST(LearnerUpdate, IsAppliedAsTheEtcdsApplyIt) {
   using enum raftpb::ConfChangeType;
   const auto isLearnerAfter = [](const char* context, std::optional<bool> lacksFix) {
@@ -246,7 +264,7 @@ TEST(EtcdMonitorRounds, WarnOnceAndRaiseTheAlarmOnlyWhenTheStoreGrowsToTheQuota)
   MonitoredStore full(member, 0), growing(member, 0), below(member, 1);
   MonitoredStore unlimited(member, 0), alarmed(member, 0), shrinking(member, 0);
   unlimited.flags.quotaBytes = -1;
-  alarmed.write(alarm);
+  alarmed.write(pb::AlarmRequest{pb::AlarmAction::Activate, 9, pb::AlarmType::NoSpace});
   startStalledCompaction(shrinking.backend);
   for (MonitoredStore* each : {&full, &below, &unlimited, &alarmed, &shrinking}) {
     each->start();
@@ -268,6 +286,19 @@ TEST(EtcdMonitorRounds, WarnOnceAndRaiseTheAlarmOnlyWhenTheStoreGrowsToTheQuota)
     EXPECT_LE(countOf(warning, log.text()), 6U) << "once for each monitor";
   }
   EXPECT_EQ(countOf("first release of raftetcd, whose", log.text()), 0U);
+}
+
+// A member that cannot complete a read may be replaying entries from before a compaction.
+TEST(EtcdMonitorRounds, RaiseNoAlarmUntilTheMemberHasCaughtUp) {
+  Etcds etcds(2, {.limits = {.isEtcdMember = true}});
+  etcds.depose();
+  MonitoredStore full(etcds.server(1), 0);
+  full.start();
+  std::ignore = csp::after(600ms).recv();  // two rounds
+  EXPECT_EQ(full.alarms.size(), 0U);
+  etcds.elect(1);
+  EXPECT_TRUE(eventually([&] { return full.alarms.size() == 1; }));
+  etcds.server(1).stop();
 }
 #endif
 
