@@ -11,7 +11,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import cache
 from pathlib import Path
 
-from book.checks import etcd_scripts, reading
+from book.checks import etcd_scripts, googletest, reading
 from book.checks.outcome import Context, Outcome, broken, combined, of_errors, of_junit
 from book.common import process
 from book.common.paths import BUILD
@@ -31,8 +31,6 @@ LAYOUT_REMEDY = (
     "allowed here; run `sudo sysctl vm.mmap_rnd_bits=28`, on the host if this is a container"
 )
 NO_PTRACE = "LeakSanitizer has encountered a fatal error"
-# GoogleTest's --gtest_brief would also omit the name of a test that hangs or ends the process.
-UNEVENTFUL = re.compile(r"^(?:\[ RUN +\] .*\n\[ +OK \] .*|\[-+\] .*|)\n", re.MULTILINE)
 SHARD_BYTES, MAX_SHARDS = 10_000_000, 4  # a test program gets one more shard for each 10 MB
 # The tests of servers spend more than half of their time waiting, so two test programs share each
 # core. The limit is for all checks together, because more load makes those tests miss deadlines.
@@ -97,6 +95,7 @@ def _tested(
     programs: list[str],
     env: dict[str, str] | None = None,
     prefix: tuple[str, ...] = (),
+    sanitized: bool = False,
 ) -> Outcome:
     """Runs the test programs, largest first, and splits the large ones into GoogleTest shards.
     A process runs many tests, because it takes longer to start than most tests take. A sanitizer's
@@ -115,13 +114,13 @@ def _tested(
         sharding = {"GTEST_TOTAL_SHARDS": str(count), "GTEST_SHARD_INDEX": str(index)}
         flags = ["--gtest_color=no", f"--gtest_output=xml:{report}"]
         with _test_slots:
-            done = process.run(
+            done = googletest.run(
                 [*prefix, where / program, *flags],
-                env=etcd_scripts.environment() | sharding | (env or {}),
-                timeout=1500,
+                etcd_scripts.environment() | sharding | (env or {}),
+                sanitized,
             )
         outcome = of_junit(report, done)
-        outcome.log = f"{_heading(program, outcome.ok)}\n{UNEVENTFUL.sub('', outcome.log)}"
+        outcome.log = f"{_heading(program, outcome.ok)}\n{outcome.log}"
         return outcome
 
     with ThreadPoolExecutor(TEST_PROCESSES) as pool:
@@ -387,10 +386,10 @@ def asan(_: Context) -> Outcome:
     env = SHORT | {"UBSAN_OPTIONS": "print_stacktrace=1"}
     env["ASAN_OPTIONS"] = _with_names("detect_leaks=1")
     programs = _programs(where)
-    outcome = _tested(where, "asan", programs, env)
+    outcome = _tested(where, "asan", programs, env, sanitized=True)
     if not outcome.ok and NO_PTRACE in outcome.log:
         env["ASAN_OPTIONS"] = _with_names("detect_leaks=0")
-        outcome = _tested(where, "asan", programs, env)
+        outcome = _tested(where, "asan", programs, env, sanitized=True)
         outcome.log = "leak detection is off: this system forbids ptrace\n" + outcome.log
     if _sanitizing_compiler("asan") == "g++":
         outcome.log = (
@@ -452,7 +451,7 @@ def tsan(_: Context) -> Outcome:
     if prefix is None:
         return broken(LAYOUT_REMEDY)
     env = SHORT | {"TSAN_OPTIONS": _with_names("halt_on_error=1", f"suppressions={SUPPRESSED}")}
-    outcome = _tested(where, "tsan", programs, env, prefix)
+    outcome = _tested(where, "tsan", programs, env, prefix, sanitized=True)
     if not outcome.ok:
         return outcome
     program = where / "csp_test"

@@ -3,8 +3,8 @@
 import re
 from pathlib import Path
 
-from book.checks import etcd_scripts
-from book.common import process, terminal
+from book.checks import etcd_scripts, googletest
+from book.common import terminal
 from book.common.paths import ROOT
 from book.common.refusal import Refusal
 from book.cpp import cmake
@@ -36,8 +36,7 @@ def run(given: Path) -> int:
         terminal.line(with_source_lines(errors, loaded))
     if not done.ok:
         return 1
-    command = [str(build_dir / target), "--gtest_color=no", "--gtest_brief=1"]
-    done = process.run(command, env=etcd_scripts.environment(), timeout=cmake.PATIENCE)
+    done = googletest.run([build_dir / target], etcd_scripts.environment())
     terminal.line(with_source_lines(done.output.rstrip(), loaded))
     if done.ok and "[  PASSED  ] 0 tests" in done.output:
         raise Refusal(f"no test of {file} ran", "add a test, or correct GTEST_FILTER")
