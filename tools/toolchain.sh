@@ -10,7 +10,8 @@
 # clang needs to compile a handout for the other architecture.
 #
 # The programs come from conda-forge. Each gets a folder in /opt/raft-step-by-step, and links in
-# /usr/local/bin. Handouts contain a copy of this script, so it reads no other file.
+# /usr/local/bin. If a new version cannot be installed or does not start, the old one stays.
+# Handouts contain a copy of this script, so it reads no other file.
 set -eu
 PYTHON=3.15
 GCC=16
@@ -23,6 +24,12 @@ machine=$(uname -m)
 case $machine in
 aarch64) platform=linux-aarch64 other=x86_64 other_platform=linux-64 other_debian=amd64 ;;
 *) platform=linux-64 other=aarch64 other_platform=linux-aarch64 other_debian=arm64 ;;
+esac
+# The release of micromamba to download, and its SHA-256. micromamba verifies the packages.
+micromamba_release=2.9.0-0
+case $platform in
+linux-64) checksum=366cd9cd8be14df1ab8ed50352a82111082a36686b2d389fdb79a92c3fafb3e3 ;;
+linux-aarch64) checksum=9f93b974adcb4d166996af969b6cd371287d1a3e52733704727884d9b74cb7a7 ;;
 esac
 
 fail() { printf '%s\n' "$*" >&2 && exit 1; }
@@ -72,28 +79,61 @@ apt_install() {
     --no-install-recommends "$@" >/dev/null
 }
 
-# Installs packages of conda-forge in the new folder $prefix/$1.
+download_micromamba() {
+  command -v curl >/dev/null || apt_install curl
+  url=https://github.com/mamba-org/micromamba-releases/releases/download/$micromamba_release
+  remedy='put it into /usr/local/bin, and run this command again'
+  curl --fail --silent --show-error --location --retry 3 --output "$downloads/micromamba" \
+    "$url/micromamba-$platform" || fail "cannot download micromamba — $remedy"
+  echo "$checksum  $downloads/micromamba" | sha256sum --check --status ||
+    fail "the download of micromamba has a wrong checksum — $remedy"
+  chmod +x "$downloads/micromamba"
+  mv "$downloads/micromamba" "$micromamba"
+}
+
+conda_create() {
+  "$micromamba" create --quiet --yes --no-rc --root-prefix "$downloads" \
+    --override-channels --channel conda-forge "$@" >/dev/null ||
+    fail "cannot install $title $oldest — fix the error above, and run this command again"
+}
+
+# Installs packages of conda-forge in the folder $prefix/$1. They work only at the path where they
+# were installed, so the old folder is renamed once they are downloaded. `clean_up` can restore it.
 conda_install() {
   folder=$prefix/$1 && shift
   mkdir -p "$prefix"
   [ -s /etc/ssl/certs/ca-certificates.crt ] || apt_install ca-certificates
   micromamba=$(command -v micromamba || echo "$prefix/micromamba")
-  if [ ! -x "$micromamba" ]; then
-    command -v curl >/dev/null || apt_install curl
-    url=https://github.com/mamba-org/micromamba-releases/releases/latest/download/micromamba-$platform
-    curl --fail --silent --show-error --location --retry 3 --output "$micromamba" "$url" ||
-      fail "cannot download micromamba — put it into /usr/local/bin, and run this command again"
-    chmod +x "$micromamba"
-  fi
+  [ -x "$micromamba" ] || download_micromamba
+  conda_create --prefix "$downloads/unused" --download-only "$@"
+  # If both folders exist, an earlier run was killed, and the renamed folder is the one that works.
+  [ ! -e "$folder" ] || [ -e "$folder.old" ] || mv "$folder" "$folder.old"
+  unfinished=$folder
   rm -rf "$folder"
-  "$micromamba" create --quiet --yes --no-rc --root-prefix "$downloads" --prefix "$folder" \
-    --override-channels --channel conda-forge "$@" >/dev/null
+  conda_create --prefix "$folder" "$@"
 }
 
-# Makes the file $1 the command $2. A program that was copied there is kept beside the link.
-link() {
-  [ ! -f "/usr/local/bin/$2" ] || [ -L "/usr/local/bin/$2" ] || mv "/usr/local/bin/$2" "/usr/local/bin/$2.old"
-  ln -sfn "$1" "/usr/local/bin/$2"
+# Makes the file $1 the command $2, once `activate` has run.
+link() { ln -sfn "$1" "$commands/$2"; }
+
+# Tries the new commands of the name $1, and only then puts them into /usr/local/bin. A program that
+# was copied there is kept beside its link.
+activate() {
+  (PATH=$commands:$PATH && examine "$1" && [ -z "$names" ]) ||
+    fail "the new $title does not start, so the commands are unchanged — install it another way"
+  unfinished=''
+  [ ! -e "$folder.old" ] || mv "$folder.old" "$downloads/old-$1"
+  for each in $(ls "$commands"); do
+    target=/usr/local/bin/$each
+    [ ! -f "$target" ] || [ -L "$target" ] || mv "$target" "$target.old"
+    ln -sfn "$(readlink "$commands/$each")" "$target"
+  done
+}
+
+clean_up() {
+  [ -z "$unfinished" ] || rm -rf "$unfinished"
+  [ -e "$folder" ] || [ ! -e "$folder.old" ] || mv "$folder.old" "$folder"
+  rm -rf "$downloads"
 }
 
 # Makes the command $1 run the other arguments, followed by its own. In a grader's sandbox, which
@@ -181,12 +221,15 @@ command -v apt-get >/dev/null ||
 
 umask 022 # graders run the programs as other users
 downloads=$(mktemp -d /opt/.downloads-XXXXXX) # on the file system of $prefix, for hard links
-trap 'rm -rf "$downloads"' EXIT
-trap 'exit 130' INT TERM
+folder=$downloads unfinished=''
+trap clean_up EXIT
+trap 'exit 130' HUP INT TERM
 for name in $names; do
   describe "$name"
   echo "Installing $title $oldest"
+  commands=$downloads/commands-$name && mkdir -p "$commands"
   "install_$name"
+  activate "$name"
 done
 hash -r
 examine "$@"
