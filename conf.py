@@ -4,6 +4,7 @@ import gc
 import os
 import sys
 from pathlib import Path
+from urllib.parse import urlsplit
 
 # Sphinx keeps millions of objects alive. At Python's default threshold the garbage collector scans
 # them so often that it takes a quarter of the build time.
@@ -67,8 +68,10 @@ html_permalinks_icon = "§"
 copybutton_selector = "div[class*=highlight-] > div.highlight pre:not(.b-session)"
 copybutton_prompt_text = "$ "
 copybutton_line_continuation_character = "\\"
-html_context = {"book_base": os.environ.get("BOOK_BASE", "/")}
 # Where mistakes are reported, as https://github.com/OWNER/NAME; empty where nobody knows.
 book_repository = os.environ.get("BOOK_REPOSITORY", "")
 # The address of the published site, for search engines and link previews.
 book_url = html_baseurl = os.environ.get("BOOK_URL", "").strip()
+# The site's path on its server, which the page for missing addresses needs for its links.
+_base = os.environ.get("BOOK_BASE", "").strip() or urlsplit(book_url).path
+html_context = {"book_base": _base.rstrip("/") + "/"}

@@ -24,7 +24,12 @@ jobs:
       # git tells the commit only where it trusts a folder of another user.
       - run: git config --global --add safe.directory "$PWD"
       - run: sh tools/toolchain.sh python cmake node
-      - run: echo "BOOK_URL=${CUSTOM_URL:-https://$GITHUB_REPOSITORY_OWNER.github.io/${GITHUB_REPOSITORY#*/}}" >> "$GITHUB_ENV"
+      - name: Find the site's address, which has no path for a repository named OWNER.github.io
+        run: |
+          host=$(echo "$GITHUB_REPOSITORY_OWNER.github.io" | tr '[:upper:]' '[:lower:]')
+          path=${GITHUB_REPOSITORY#*/}
+          if echo "$path" | grep -qixF "$host"; then path=; fi
+          echo "BOOK_URL=${CUSTOM_URL:-https://$host/$path}" >> "$GITHUB_ENV"
       - run: ./book read --no-serve --language zh
       - run: ./book pdf
       - run: ./book epub

@@ -2,6 +2,7 @@
 
 The ETag is a hash of the content, so a rebuild that changes nothing keeps the browser's cache."""
 
+import re
 from dataclasses import dataclass
 from pathlib import Path
 
@@ -19,6 +20,8 @@ def response(path: Path, accepts: str, more: bytes = b"") -> Response:
     """Encodes a file according to the Accept-Encoding header `accepts`. `more` is inserted before a
     page's closing body tag."""
     data = path.read_bytes()
+    if path.name == "404.html":  # its base is the published site's path, but we serve at the root
+        data = re.sub(rb'<base href="[^"]*"', b'<base href="/"', data, count=1)
     large = not more and len(data) >= compressed.LARGE
     if more:
         data = data.replace(b"</body>", more + b"</body>", 1)

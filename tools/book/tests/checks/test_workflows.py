@@ -1,6 +1,7 @@
 """What GitHub's workflows require of the checks before the book is published."""
 
 import re
+import sys
 
 import pytest
 
@@ -35,6 +36,37 @@ def test_publishing_by_hand_is_one_unprivileged_job_and_a_push_waits_for_the_tes
     assert job.env["BOOK_ETCD_SOURCE"] == "required" and job.selections == ["--only published"]
     book = (workflows.FOLDER / "book.yml").read_text(encoding="utf-8")
     assert re.search(r"needs: \[test, long-checks]\n.*\n +uses: \S+/publish.yml", book)
+
+
+@pytest.mark.parametrize(
+    ("repository", "custom", "address", "base"),
+    [
+        ("Ada/Raft", "", "https://ada.github.io/Raft", "/Raft/"),
+        ("Ada/ada.github.io", "", "https://ada.github.io/", "/"),
+        ("ada/Ada.GitHub.io", "", "https://ada.github.io/", "/"),
+        ("ada/bob.github.io", "", "https://ada.github.io/bob.github.io", "/bob.github.io/"),
+        ("ada/raft", "https://example.org/a/b/", "https://example.org/a/b/", "/a/b/"),
+        ("ada/raft", "https://example.org", "https://example.org", "/"),
+    ],
+)
+def test_the_published_404_page_has_the_sites_path(tmp_path, repository, custom, address, base):
+    [job] = workflows.jobs("publish.yml")
+    [step] = [command for command in job.commands if "BOOK_URL=" in command]
+    env = {"GITHUB_REPOSITORY": repository, "GITHUB_REPOSITORY_OWNER": repository.split("/")[0]}
+    env |= {"CUSTOM_URL": custom, "GITHUB_ENV": str(tmp_path / "env")}
+    assert process.run(["sh", "-ec", step], env=env).ok
+    assert (tmp_path / "env").read_text() == f"BOOK_URL={address}\n"
+    assert base_of_404_page(BOOK_URL=address, BOOK_BASE="") == base
+
+
+def test_a_second_copy_can_have_another_path_than_the_canonical_site():
+    assert base_of_404_page(BOOK_URL="https://example.org/a/", BOOK_BASE="/copy/") == "/copy/"
+    assert base_of_404_page(BOOK_URL="", BOOK_BASE="") == "/"
+
+
+def base_of_404_page(**env):
+    program = "import conf; print(conf.html_context['book_base'])"
+    return process.run([sys.executable, "-B", "-c", program], cwd=ROOT, env=env).output.strip()
 
 
 @pytest.mark.parametrize(

@@ -117,6 +117,13 @@ def test_an_unknown_page_is_the_books_own_404(start):
     assert error.value.code == 404 and b"lost" in error.value.read()
 
 
+def test_the_404_page_of_a_site_for_another_address_links_to_this_server(start, tmp_path):
+    (tmp_path / "404.html").write_text('<base href="/raft/">')
+    with pytest.raises(urllib.error.HTTPError) as error:
+        get(start() + "/no/such/page")
+    assert error.value.read() == b'<base href="/">'
+
+
 def test_nothing_above_the_site_is_served(start):
     with pytest.raises(urllib.error.HTTPError) as error:
         get(start() + "/..%2f..%2fetc%2fpasswd")
