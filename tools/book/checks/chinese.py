@@ -5,11 +5,12 @@ Outdated translations are allowed, because the pages mark them. Only errors fail
 import os
 import shutil
 
-from book.checks import decks, links, pages
+from book.checks import decks, pages
 from book.checks.outcome import Context, Outcome, of_errors
 from book.common.paths import BUILD
 from book.serving.browsers import chromium
 from book.site import editions as sites
+from book.site import links
 from book.translation import editions, report
 
 BUILD_DIR = BUILD / "test" / "chinese"

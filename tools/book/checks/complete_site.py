@@ -5,13 +5,13 @@ import re
 import shutil
 from pathlib import Path
 
-from book.checks import links, pages
+from book.checks import pages, released
 from book.checks.outcome import Context, Outcome, broken, combined
 from book.common import process
 from book.common.paths import ROOT, SITE
 from book.exercises import model, page
 from book.serving.browsers import chromium
-from book.site import build, player
+from book.site import build, links, player
 from book.translation import editions
 from book.wasm import products
 
@@ -38,8 +38,8 @@ def check(_: Context) -> Outcome:
 
 def published(_: Context) -> Outcome:
     """Builds nothing, so it needs no C++ compiler."""
-    if not (SITE / "index.html").exists():
-        return broken(f"there is no site: ./book read --no-serve --language {LANGUAGE}")
+    if build.stamp().level < build.Level.PUBLISHED:
+        return broken(f"there is no complete site: ./book read --no-serve --language {LANGUAGE}")
     opened = pages.driven(
         "run.mjs", chromium(), "playwright-core", 900, *OPENED, site=SITE, has_player=False
     )
@@ -50,7 +50,7 @@ def _links_and_products(folder: str) -> Outcome:
     """Checks the edition in `folder`. The links of the English edition include all others."""
     valid, problems = links.check(SITE, folder)
     omitted = () if pages.REVEAL.exists() else (str(Path(folder, "slides")),)
-    kept, lost = links.check_released(SITE, omitted=omitted, folder=folder)
+    kept, lost = released.check(SITE, omitted=omitted, folder=folder)
     problems += lost
     problems += [f"the site lacks {name}" for name in _missing(folder)]
     return Outcome(valid + kept, len(problems), "\n".join(problems))

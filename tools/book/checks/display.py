@@ -120,7 +120,7 @@ def print_checks(checks: Sequence[Check]) -> None:
     terminal.line(
         "test: runs in every ./book test. deep: runs in every --deep. all: runs only in --all."
     )
-    terminal.line(f"--only also accepts the groups {', '.join(GROUPS)} and chapter-SLUG.")
+    terminal.line(f"--only also accepts the groups text, {', '.join(GROUPS)} and chapter-SLUG.")
 
 
 def plan(checks: Sequence[Check], selected: Selection, notes: Sequence[str]) -> None:

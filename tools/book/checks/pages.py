@@ -7,7 +7,7 @@ import os
 import shutil
 from pathlib import Path
 
-from book.checks import links as link_check
+from book.checks import released
 from book.checks.outcome import Context, Outcome, broken, counted
 from book.checks.player import judged
 from book.common import process
@@ -18,6 +18,8 @@ from book.scenes import scenario_files
 from book.serving.browsers import chromium, environment
 from book.serving.server import serving
 from book.site import build, player
+from book.site import links as link_check
+from book.translation import editions
 from book.wasm import products
 from weave.locks import exclusive
 
@@ -87,9 +89,19 @@ def ensure_products(*names: str) -> None:
 def links(_: Context) -> Outcome:
     """Every link and anchor inside the book resolves, and so does every released address."""
     ensure_pages()
-    good, wrong = link_check.check(PAGES)
+    return _english_links(PAGES)
+
+
+def edited_pages(_: Context) -> Outcome:
+    """Like `book` and `links`, but updates the site of `./book read` instead of building one."""
+    with build.verified_pages() as warnings:
+        return Outcome(0, len(warnings), "\n".join(warnings)) if warnings else _english_links(SITE)
+
+
+def _english_links(site: Path) -> Outcome:
+    good, wrong = link_check.check(site, omitted=[one.folder for one in editions.every()])
     has_slides = REVEAL.exists()
-    kept, lost = link_check.check_released(PAGES, omitted=() if has_slides else ("slides/",))
+    kept, lost = released.check(site, omitted=() if has_slides else ("slides/",))
     skipped = () if has_slides else (NO_SLIDES,)
     return Outcome(good + kept, len(wrong + lost), "\n".join(wrong + lost), skipped_tests=skipped)
 

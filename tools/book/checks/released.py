@@ -11,10 +11,12 @@ from pathlib import Path
 
 from book.common import terminal
 from book.setup import python_packages
+from book.site import links
 from book.teaching.timings import LECTURES
 from book.translation import editions
 
 LISTING = Path(__file__).with_name("released_addresses.txt")
+KEEP_ADDRESS = "docs/contributing/publishing.rst says how to keep it"
 HEADER = """\
 # The addresses of all releases: each file of the site, with its anchors indented below it.
 # A translated page also has the anchors of its English page. Never remove an address.
@@ -60,6 +62,19 @@ def addresses(listing: Path, folder: str = "") -> list[str]:
             inherited = files.get(english, set())
             found += [file, *(f"{file}#{anchor}" for anchor in sorted(anchors | inherited))]
     return found
+
+
+def check(
+    site: Path, listing: Path = LISTING, omitted: tuple[str, ...] = (), *, folder: str = ""
+) -> tuple[int, list[str]]:
+    """Like `links.check`, for the released addresses of the English site or of the edition in
+    `folder`. Addresses that start with one of the `omitted` prefixes are not followed."""
+    wanted = [one for one in addresses(listing, folder) if not one.startswith(omitted)]
+    wrong = [
+        f"released address {address}: {problem}; {KEEP_ADDRESS}"
+        for address, problem in links.check_addresses(site, wanted).items()
+    ]
+    return len(wanted) - len(wrong), wrong
 
 
 def add(site: Path, listing: Path) -> None:

@@ -18,6 +18,8 @@ GROUPS = {
     "tutorial": ("tutorial-",),
     "readme": ("readme-",),
 }
+# `--only text` runs what a change of prose needs. None of these checks compiles C++.
+TEXT = ("prose", "lint", "coverage", "etcd-names", "edited-pages")
 
 
 @dataclass
@@ -63,7 +65,7 @@ def for_quick(checks: Sequence[Check], deep: bool) -> Selection:
 
 def by_name(checks: Sequence[Check], only: Sequence[str]) -> Selection:
     """`--only`: exactly the named checks and groups, without their prerequisites."""
-    known = {check.name: [check.name] for check in checks}
+    known = {check.name: [check.name] for check in checks} | {"text": list(TEXT)}
     for group, prefixes in GROUPS.items():
         known[group] = [check.name for check in checks if check.name.startswith(prefixes)]
     for slug in dict.fromkeys(check.chapter for check in checks if check.chapter):

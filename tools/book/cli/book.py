@@ -152,8 +152,8 @@ def test(
         "--only",
         metavar="NAME",
         show_default=False,
-        help="Run only this check or group, such as chapter-log; may be repeated. A check "
-        "with a long form then runs that form.",
+        help="Run only this check or group, such as chapter-log, or text after a change of "
+        "prose; may be repeated. A check with a long form then runs that form.",
     ),
     file: Path | None = typer.Option(
         None,

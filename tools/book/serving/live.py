@@ -42,7 +42,7 @@ def snapshot() -> dict[str, int]:
     """Returns the modification time of every source file, and of the directory of printed volumes,
     which `./book pdf` may fill while the site is being served."""
     found = {}
-    for name in (*sources.names(), str(SITE / "paper")):
+    for name in (*sources.names(), str(build.VOLUMES)):
         with suppress(FileNotFoundError):
             found[name] = os.stat(name).st_mtime_ns  # noqa: PTH116  (Path is too slow to poll)
     return found

@@ -2,7 +2,7 @@
 
 Each level adds to the one before it. The pages are built from text alone, so the first two levels
 need no C++ compiler. A stamp records the level and a digest of the sources, and a build whose
-result is already there does nothing.
+result is already there does nothing. bookext/leftovers.py repairs an interrupted run of Sphinx.
 """
 
 import enum
@@ -12,28 +12,32 @@ import re
 import shutil
 import sys
 import tempfile
+import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
 
 from book.common import modules, process, sources
 from book.common.paths import BUILD, ROOT, SITE
 from book.common.refusal import Refusal
-from book.common.terminal import Step, warn
+from book.common.terminal import Quiet, Step, warn
 from book.cpp.stage_trees import stage_tree
 from book.etcd_source import checkouts
 from book.scenes import pictures, scenario_files
-from book.site import compressed, editions, player, sitemap
+from book.setup import python_packages
+from book.site import compressed, editions, links, player, sitemap
 from book.wasm import bundle, compiler, core, products
 from weave import story
 from weave.digests import digest, digest_of_files
+from weave.etcd.links import LICENCE_ADDRESS
 from weave.files import write_if_changed
 from weave.locks import exclusive
 from weave.trees import symbol_index
 
 STAMP = BUILD / "setup" / "site.json"
 DOCTREES = BUILD / "doctrees"
+VOLUMES = SITE / "paper"  # written by `./book pdf` and `./book epub`
 TEXT_ONLY = "BOOK_TEXT_ONLY"  # the environment variable that bookext/text_only.py reads
 ENTRY_ONLY = "BOOK_ENTRY_ONLY"  # likewise for bookext/entry_pages.py
 # The pages that `./book read` serves first. serving/coming.html links to them.
@@ -60,6 +64,7 @@ class Stamp:
     level: int = Level.NOTHING
     sources: str = ""
     extensions: str = ""
+    warnings_since: float = 0.0  # the pages that were read after this time may have had warnings
 
 
 def sphinx(
@@ -75,9 +80,10 @@ def sphinx(
     entry_only: bool = False,
     background: bool = False,
     jobs: str = "auto",
+    etcd_source: str = "",
 ) -> process.Done:
     """Runs Sphinx on the book, or on the pages for the students of a `course`. A `background` run
-    has the lowest CPU priority."""
+    has the lowest CPU priority. `etcd_source` overrides the variable BOOK_ETCD_SOURCE."""
     command = list(LOWEST_PRIORITY) if background else []
     command += [sys.executable, "-m", "sphinx", "-b", "html", "-d", str(doctrees), "-j", jobs]
     command += ["-W", "--keep-going"] if strict else []
@@ -86,6 +92,7 @@ def sphinx(
     env["BOOK_COURSE"] = str(course.resolve()) if course else ""
     env[TEXT_ONLY] = "yes" if text_only or entry_only else ""
     env[ENTRY_ONLY] = "yes" if entry_only else ""
+    env |= {checkouts.MODE: etcd_source} if etcd_source else {}
     return process.run(
         [*command, str(root), str(out)], cwd=root, env=env, on_line=on_line, timeout=3600
     )
@@ -131,26 +138,96 @@ def up_to_date(level: Level = Level.PUBLISHED) -> bool:
 def build_site(
     step_kind: type[Step] = Step, level: Level = Level.PUBLISHED, background: bool = False
 ) -> None:
-    """Brings build/site up to `level`. Raises Refusal if a page has an error."""
+    """Brings build/site up to `level`. Raises Refusal if a page has an error, or if a site for
+    publishing links to a file that it lacks."""
     with exclusive(STAMP.with_suffix(".lock")):
-        if up_to_date(level):
+        is_from_nothing = stamp().extensions != extensions_digest()
+        _build_level(step_kind, level, background)
+        if level < Level.PUBLISHED:
             return
-        before, after = stamp(), Stamp(level, everything_digest(), extensions_digest())
-        fresh = before.extensions != after.extensions
-        if before.level < Level.PAGES or before.sources != after.sources:
-            _write_stamp(Stamp(extensions=before.extensions))  # in case the build is interrupted
-            if not background:
-                index_symbols(step_kind)
-            _build_pages(SITE, DOCTREES, step_kind, fresh, None, level == Level.TEXT, background)
-            if level >= Level.PAGES:
-                editions.build_selected(SITE, DOCTREES, step_kind, fresh)
-                sitemap.write(SITE)
-        if level == Level.PUBLISHED:
-            with step_kind("Compiling the live clusters and the exercise packs") as step:
-                products.make_all(step.at)
-            player.install(SITE)
-            compressed.compress_large_files(SITE)
-        _write_stamp(after)
+        missing = _missing_files(step_kind)
+        if missing and not is_from_nothing:
+            warn(f"the site is built again from nothing, because it lacks a file: {missing[0]}")
+            _write_stamp(Stamp())
+            _build_level(step_kind, level, background)
+            missing = _missing_files(step_kind)
+        _write_stamp(replace(stamp(), level=Level.PAGES if missing else level))
+        if missing:
+            details = "\n".join(missing[:20])
+            raise Refusal(f"pages link to missing files:\n{details}", "correct the links above")
+
+
+def _build_level(step_kind: type[Step], level: Level, background: bool) -> None:
+    """Builds what `level` lacks. The caller verifies and records Level.PUBLISHED."""
+    if up_to_date(level):
+        return
+    if not up_to_date(Level.PAGES):
+        sources_digest = everything_digest()
+        _show_warnings(_update_english(step_kind, level == Level.TEXT, background))
+        if level >= Level.PAGES:
+            editions.build_selected(SITE, DOCTREES, step_kind)
+            sitemap.write(SITE)
+        _write_stamp(replace(stamp(), level=min(level, Level.PAGES), sources=sources_digest))
+    if level == Level.PUBLISHED:
+        with step_kind("Compiling the live clusters and the exercise packs") as step:
+            products.make_all(step.at)
+        player.install(SITE)
+        compressed.compress_large_files(SITE)
+
+
+def _update_english(
+    step_kind: type[Step], text_only: bool = False, background: bool = False, etcd_source: str = ""
+) -> list[str]:
+    """Runs Sphinx on build/site, and returns its warnings. Leaves the stamp at Level.NOTHING, so
+    that an interruption, now or in a later step, makes the next build repeat the work."""
+    before, extensions = stamp(), extensions_digest()
+    fresh = before.extensions != extensions
+    earlier = 0.0 if fresh else before.warnings_since
+    since = earlier or time.time()
+    _write_stamp(Stamp(extensions="" if fresh else extensions, warnings_since=since))
+    if fresh:
+        _empty_site()
+    if not background:
+        index_symbols(step_kind)
+    warnings = _build_pages(
+        SITE, DOCTREES, step_kind, fresh, None, text_only, background, etcd_source
+    )
+    # A broken reference is reported when its page is written, which leaves the doctree's time.
+    for page in re.findall(rf"{re.escape(str(ROOT))}/(\S+)\.rst:", "\n".join(warnings)):
+        with suppress(FileNotFoundError):
+            os.utime(DOCTREES / f"{page}.doctree")
+    _write_stamp(Stamp(extensions=extensions, warnings_since=since if warnings else earlier))
+    return warnings
+
+
+def _empty_site() -> None:
+    """Deletes everything in build/site, except the printed volumes."""
+    for path in SITE.glob("*"):
+        if path != VOLUMES:
+            shutil.rmtree(path) if path.is_dir() else path.unlink()
+
+
+def _missing_files(step_kind: type[Step]) -> list[str]:
+    python_packages.ensure(["lxml"], step_kind)
+    with step_kind("Looking for the files that the pages link to"):
+        return links.missing_files(SITE)
+
+
+@contextmanager
+def verified_pages() -> Iterator[list[str]]:
+    """Updates the English pages of build/site, and yields their warnings while no other build can
+    run. Sphinx skips unchanged pages, so those that may have had a warning are read again."""
+    with exclusive(STAMP.with_suffix(".lock")):
+        before = stamp()
+        for doctree in DOCTREES.rglob("*.doctree") if before.warnings_since else ():
+            if doctree.stat().st_mtime >= before.warnings_since:
+                doctree.unlink()
+        _write_stamp(replace(before, sources="", warnings_since=0.0))
+        # If etcd's source appeared or disappeared, Sphinx would write every page.
+        etcd_source = "optional" if (SITE / LICENCE_ADDRESS).exists() else ""
+        warnings = _update_english(Quiet, etcd_source=etcd_source)
+        _write_stamp(replace(stamp(), level=min(before.level, Level.PAGES)))
+        yield warnings
 
 
 @contextmanager
@@ -174,6 +251,7 @@ def start_from(pages: Path, doctrees: Path) -> None:
     nothing if build/site or its doctrees exist."""
     with exclusive(STAMP.with_suffix(".lock")):
         if not (SITE.exists() or DOCTREES.exists()):
+            _write_stamp(Stamp())  # in case the copying is interrupted
             shutil.copytree(pages, SITE, ignore=shutil.ignore_patterns("*.draft"))
             shutil.copytree(doctrees, DOCTREES)
             _write_stamp(Stamp(extensions=extensions_digest()))
@@ -205,7 +283,7 @@ def build_course(course: Path, chapters: Sequence[str], path: Path) -> None:
             core.place(stage_tree(), step.at)
     bundle.place_for_the_disk()
     with tempfile.TemporaryDirectory() as doctrees:
-        _build_pages(path.resolve(), Path(doctrees), Step, course=course)
+        _show_warnings(_build_pages(path.resolve(), Path(doctrees), Step, course=course))
 
 
 def _build_pages(
@@ -216,7 +294,8 @@ def _build_pages(
     course: Path | None = None,
     text_only: bool = False,
     background: bool = False,
-) -> None:
+    etcd_source: str = "",
+) -> list[str]:
     with step_kind("Building the chapters and docs" if text_only else "Building the pages") as step:
         done = sphinx(
             out,
@@ -226,11 +305,16 @@ def _build_pages(
             course=course,
             text_only=text_only,
             background=background,
+            etcd_source=etcd_source,
         )
-        warnings = _require_success(done, "WARNING|ERROR")
+        warnings = _require_success(done, "WARNING|ERROR|CRITICAL")
         step.note = f"{len(list(out.rglob('*.html')))} pages" + (
             f", {len(warnings)} warnings" if warnings else ""
         )
+    return warnings
+
+
+def _show_warnings(warnings: list[str]) -> None:
     for text in warnings[:10]:
         warn(text)
 

@@ -59,18 +59,19 @@ def build(edition: Edition, site: Path, doctrees: Path, fresh: bool = True) -> l
     return found
 
 
-def build_selected(site: Path, doctrees: Path, step_kind: type[Step], fresh: bool) -> None:
+def build_selected(site: Path, doctrees: Path, step_kind: type[Step]) -> None:
     """Builds the selected edition, and deletes the others, which would silently become outdated."""
     for edition in editions.every():
-        out = site / edition.folder
+        out, own = site / edition.folder, doctrees.with_name(f"{doctrees.name}-{edition.folder}")
         if edition.folder == os.environ.get(LANGUAGE_VARIABLE):
             with step_kind(f"Building the pages in {edition.name}") as step:
-                own = doctrees.with_name(f"{doctrees.name}-{edition.folder}")
-                found = build(edition, site, own, fresh or not out.exists())
+                found = build(edition, site, own, fresh=not (out.exists() and own.exists()))
                 step.note = f"{len(list(out.rglob('*.html')))} pages, at /{edition.folder}/"
             for text in found[:10]:
                 warn(text)
         elif out.exists():
+            # Without its doctrees, a partly deleted edition is built from nothing.
+            shutil.rmtree(own, ignore_errors=True)
             switch.link_english(site, edition, exists=False)
             shutil.rmtree(out)
 

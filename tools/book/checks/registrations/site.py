@@ -208,6 +208,15 @@ def of_pages() -> list[Check]:
             has_tests=True,
         ),
         long_check(
+            "edited-pages",
+            "the changed pages of build/site are built without a warning, and its links resolve",
+            pages.edited_pages,
+            BOOK,
+            # The first check fills the symbol index, and the others use build/site.
+            after=("coverage", "complete-site", "published", "webkit", "commands"),
+            tools="site",
+        ),
+        long_check(
             "chinese",
             "the Chinese pages build, and their links, search and scenes work in Chromium",
             chinese.check,

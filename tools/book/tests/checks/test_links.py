@@ -1,7 +1,7 @@
 """The link checker."""
 
 from book.checks import released
-from book.checks.links import check, check_released
+from book.site.links import check
 
 
 def site(tmp_path, **pages):
@@ -60,7 +60,7 @@ def test_a_released_page_or_anchor_that_is_gone_is_reported(tmp_path):
     root = site(tmp_path, index="<p>", a__b='<h1 id="x"></h1>')
     listing = tmp_path / "addresses.txt"
     listing.write_text("# A comment.\na/b.html\n  x y\na/c.html\n")
-    good, wrong = check_released(root, listing)
+    good, wrong = released.check(root, listing)
     assert good == 2 and [line.split()[2] for line in wrong] == ["a/b.html#y:", "a/c.html:"]
 
 
@@ -68,8 +68,8 @@ def test_a_translated_page_must_have_the_anchors_of_the_english_page(tmp_path):
     root = site(tmp_path, index="<p>", a='<p id="x"><p id="y">', zh__a='<p id="x">')
     listing = tmp_path / "addresses.txt"
     listing.write_text("a.html\n  x\n  y\nzh/a.html\nzh/b.html\n")
-    assert check_released(root, listing) == (3, [])
-    good, wrong = check_released(root, listing, folder="zh")
+    assert released.check(root, listing) == (3, [])
+    good, wrong = released.check(root, listing, folder="zh")
     assert good == 2 and [line.split()[2] for line in wrong] == ["zh/a.html#y:", "zh/b.html:"]
 
 

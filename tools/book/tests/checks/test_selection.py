@@ -112,3 +112,10 @@ def test_linters_and_firefox_are_installed_only_for_runs_that_use_them():
 
     assert "clang-format-16" not in packages(Depth.TEST)
     assert not {"firefox-esr", "clang-tidy-19", "epubcheck"} & packages(Depth.DEEP)
+
+
+def test_the_checks_of_a_change_of_prose_need_no_compiler():
+    chosen = [check for check in CHECKS if check.name in named("text")]
+    assert {check.name for check in chosen} == set(selection.TEXT)
+    packages = {need.name for check in chosen for need in GROUPS[check.tools]}
+    assert packages == {"unifdef", "doxygen", "node"}

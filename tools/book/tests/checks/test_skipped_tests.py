@@ -1,6 +1,6 @@
 """Tests that the summary of `./book test` shows every skipped test with its reason."""
 
-from book.checks import display, engine, links, pages, player
+from book.checks import display, engine, pages, player, released
 from book.checks.outcome import Check, Context, Outcome, combined, of_junit
 from book.common import process
 
@@ -53,7 +53,7 @@ def test_the_reasons_of_node_are_read():
 def test_missing_slides_are_blamed_on_npm_only_if_it_has_failed(tmp_path, monkeypatch):
     (tmp_path / "index.html").write_text("<p>")
     (tmp_path / "listing").write_text("index.html\nslides/log.html\n")
-    monkeypatch.setattr(links.check_released, "__defaults__", (tmp_path / "listing", ()))
+    monkeypatch.setattr(released.check, "__defaults__", (tmp_path / "listing", ()))
     monkeypatch.setattr(pages, "ensure_pages", lambda: None)
     monkeypatch.setattr(pages, "PAGES", tmp_path)
     monkeypatch.setattr(pages, "REVEAL", tmp_path / "reveal.js")

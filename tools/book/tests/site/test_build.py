@@ -1,6 +1,8 @@
 """The levels of the site's build, and when a build has nothing to do."""
 
 import re
+import time
+from types import SimpleNamespace
 
 import pytest
 
@@ -19,7 +21,8 @@ def steps(monkeypatch, tmp_path):
     ran = []
 
     def sphinx(*_, text_only, **__):
-        (tmp_path / "index.html").touch()
+        build.SITE.mkdir(exist_ok=True)
+        (build.SITE / "index.html").touch()
         ran.append("text" if text_only else "pages")
         return Done(0, "", 0.0)
 
@@ -27,7 +30,8 @@ def steps(monkeypatch, tmp_path):
     monkeypatch.setattr(build, "index_symbols", lambda _: None)
     monkeypatch.setattr(build.products, "make_all", lambda _: ran.append("compile"))
     monkeypatch.setattr(build.player, "install", lambda _: None)
-    monkeypatch.setattr(build, "SITE", tmp_path)
+    monkeypatch.setattr(build, "SITE", tmp_path / "site")
+    monkeypatch.setattr(build, "VOLUMES", tmp_path / "site" / "paper")
     monkeypatch.setattr(build, "DOCTREES", tmp_path)
     monkeypatch.setattr(build, "STAMP", tmp_path / "site.json")
     monkeypatch.delenv("BOOK_REPOSITORY", raising=False)
@@ -105,3 +109,68 @@ def test_a_first_build_can_start_from_a_copy_but_a_readers_site_is_kept(tmp_path
         build.start_from(other, other)
     assert (build.SITE / "index.html").read_text() == "first"
     assert build.stamp() == build.Stamp(extensions=build.extensions_digest())
+
+
+@pytest.fixture
+def book(steps, monkeypatch):
+    """Replaces Sphinx by a function that, like Sphinx, reads only a page without a doctree. The
+    front page links to a deck, which is written only when that page is read."""
+    book = SimpleNamespace(warning="", has_deck=True, is_interrupted=False)
+
+    def sphinx(out, doctrees, *, fresh, **_):
+        if not fresh and (doctrees / "index.doctree").exists():
+            return Done(0, "", 0.0)
+        out.mkdir(exist_ok=True)
+        time.sleep(0.02)  # a file's time may lag behind the clock
+        (doctrees / "index.doctree").touch()
+        (out / "index.html").write_text('<a href="deck.html#lost">Slides</a>')
+        if book.is_interrupted:
+            raise KeyboardInterrupt
+        if book.has_deck:
+            (out / "deck.html").touch()
+        return Done(0, book.warning, 0.0)
+
+    monkeypatch.setattr(build, "sphinx", sphinx)
+    monkeypatch.setattr(build, "everything_digest", lambda: "sources")
+    monkeypatch.setattr(build, "extensions_digest", lambda: "extensions")
+    return book
+
+
+def test_a_site_that_lacks_a_linked_file_is_built_again_and_keeps_its_volumes(book):
+    build.build_site(Quiet)
+    (build.SITE / "deck.html").unlink()
+    (build.SITE / "former.html").write_text('<a href="deleted.html">')
+    build.VOLUMES.mkdir()
+    build.build_site(Quiet)
+    assert {path.name for path in build.SITE.iterdir()} == {"index.html", "deck.html", "paper"}
+    assert build.up_to_date()
+
+
+def test_a_link_to_a_missing_file_fails_publishing_every_time_but_not_reading(book):
+    book.has_deck = False
+    for _attempt in range(2):
+        with pytest.raises(Refusal, match="index.html:1: deck.html"):
+            build.build_site(Quiet)
+        assert not build.up_to_date()
+        build.build_site(Quiet, Level.PAGES)
+
+
+def test_an_interrupted_build_with_other_extensions_is_not_reused(book, monkeypatch):
+    build.build_site(Quiet, Level.PAGES)
+    with monkeypatch.context() as patch, pytest.raises(KeyboardInterrupt):
+        patch.setattr(build, "extensions_digest", lambda: "other")
+        patch.setattr(book, "is_interrupted", True)
+        build.mark_outdated(["index"])
+        build.build_site(Quiet, Level.PAGES)
+    build.build_site(Quiet, Level.PAGES)
+    assert (build.SITE / "deck.html").exists()
+
+
+def test_a_warning_of_an_earlier_build_is_reported_until_it_is_fixed(book):
+    book.warning = "index.rst:1: WARNING: undefined label"
+    build.build_site(Quiet, Level.PAGES)
+    for expected in ([book.warning], [book.warning], []):
+        book.warning = "".join(expected)
+        with build.verified_pages() as warnings:
+            assert warnings == expected
+    assert build.stamp().warnings_since == 0 and not build.up_to_date(Level.PAGES)

@@ -147,7 +147,7 @@ def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, m
 
     monkeypatch.setattr(editions, "every", lambda: [book])
     monkeypatch.setenv(sites.LANGUAGE_VARIABLE, "")
-    sites.build_selected(site, book.root / "doctrees", Quiet, fresh=False)
+    sites.build_selected(site, book.root / "doctrees", Quiet)
     assert (site / "index.html").read_text("utf-8") == before and not (site / "zh").exists()
 
 

@@ -3,16 +3,14 @@
 from __future__ import annotations
 
 import re
-from collections.abc import Callable
+from collections.abc import Callable, Iterable
 from functools import cache
 from io import BytesIO
 from pathlib import Path
 from typing import Any
 from urllib.parse import unquote, urlsplit
 
-from book.checks import released
-
-KEEP_ADDRESS = "docs/contributing/publishing.rst says how to keep it"
+NO_FILE = "there is no such file"
 ATTRIBUTES = {
     "a": ("href",),
     "link": ("href",),
@@ -54,13 +52,15 @@ class Page:
                 self.targets.append((found.sourceline, value))
 
 
-def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
-    """Returns the number of valid links in the site or in a folder, and a line per broken link."""
+def check(site: Path, folder: str = "", omitted: Iterable[str] = ()) -> tuple[int, list[str]]:
+    """Returns the number of valid links in the site or in a folder, and a line per broken link.
+    The pages in the `omitted` folders are not examined."""
     pages = cache(Page)
     # The pages of one folder share most of their links, those of the sidebar.
     followed: dict[tuple[object, str], str | None] = {}
     good, wrong = 0, []
-    for path in sorted((site / folder).rglob("*.html")):
+    skipped = {path for name in omitted for path in (site / name).rglob("*.html")}
+    for path in sorted(set((site / folder).rglob("*.html")) - skipped):
         page = pages(path)
         shared = path if page.base or path.name == "404.html" else str(path.parent)
         for line, target in page.targets:
@@ -77,19 +77,16 @@ def check(site: Path, folder: str = "") -> tuple[int, list[str]]:
     return good, wrong
 
 
-def check_released(
-    site: Path, listing: Path = released.LISTING, omitted: tuple[str, ...] = (), *, folder: str = ""
-) -> tuple[int, list[str]]:
-    """Like `check`, for the released addresses of the English site or of the edition in `folder`.
-    Addresses that start with one of the `omitted` prefixes are not followed."""
-    addresses = [one for one in released.addresses(listing, folder) if not one.startswith(omitted)]
+def check_addresses(site: Path, addresses: Iterable[str]) -> dict[str, str]:
+    """Returns the problem of each broken address. The addresses start at the site's root."""
     pages, front = cache(Page), site / "index.html"
-    wrong = [
-        f"released address {address}: {problem}; {KEEP_ADDRESS}"
-        for address in addresses
-        if (problem := _follow(site, front, pages(front), address, pages))
-    ]
-    return len(addresses) - len(wrong), wrong
+    problems = {one: _follow(site, front, pages(front), one, pages) for one in addresses}
+    return {address: problem for address, problem in problems.items() if problem}
+
+
+def missing_files(site: Path) -> list[str]:
+    """Returns a line for each link to a file that the site lacks."""
+    return [line for line in check(site)[1] if line.endswith(NO_FILE)]
 
 
 def _follow(
@@ -115,7 +112,7 @@ def _follow(
     if found.is_dir():
         found = found / "index.html"
     if not found.exists():
-        return "there is no such file"
+        return NO_FILE
     if parts.fragment and found.suffix == ".html":
         if unquote(parts.fragment) not in pages(found).anchors:
             return f"the target has no anchor #{parts.fragment}"
