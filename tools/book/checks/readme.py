@@ -28,7 +28,8 @@ from book.packing.machines import IsolatedDebian, LocalMachine
 
 TIMEOUT_SECONDS = 2 * 3600  # for each command
 SERVING = re.compile(r"^Serving http", re.MULTILINE)  # ./book read has built everything
-# The commands continue without an optional part, but on Debian 12 none may be missing.
+# The commands continue without an optional part, but on Debian 12 none may be missing. No page
+# links to such a part, so the link check of a build cannot notice its absence.
 INCOMPLETE = re.compile(
     r"^.*(?:could not be (?:built|installed)|only replay|npm\.log|Skipped \d+ check).*",
     re.MULTILINE,

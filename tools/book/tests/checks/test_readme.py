@@ -5,6 +5,7 @@ from pathlib import Path
 import pytest
 
 from book.checks import readme
+from book.common.paths import ROOT
 from book.packing.machines import LocalMachine
 
 SERVER = "trap 'exit 0' INT; echo Serving http://127.0.0.1:1/; sleep 60; exit 1"
@@ -29,3 +30,17 @@ def test_a_failed_or_incomplete_command_ends_the_trial(tmp_path: Path, line: str
     lines = ["true", line, "touch last"]
     outcome = readme.run_in_order(LocalMachine(tmp_path), tmp_path, lines, tmp_path)
     assert (outcome.passed, outcome.failed) == (1, 1) and not (tmp_path / "last").exists()
+
+
+@pytest.mark.parametrize(
+    ("file", "message"),
+    [
+        ("serving/reading.py", "{title} could not be built"),
+        ("serving/reading.py", "scenes can only replay"),
+        ("setup/install.py", "{names} could not be installed"),
+        ("setup/install.py", "packages could not be installed"),
+        ("setup/npm.py", "see build/setup/npm.log"),
+    ],
+)
+def test_the_commands_still_print_the_messages_that_reveal_a_missing_part(file, message):
+    assert message in (ROOT / "tools/book" / file).read_text() and readme.INCOMPLETE.search(message)
