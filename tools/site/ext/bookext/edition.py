@@ -38,13 +38,14 @@ from bookext import (
     play,
     reference,
     slides,
+    theme_words,
     translating,
 )
 from bookext.titles import title_alone
 from weave.digests import digest_of_files
 from weave.files import GENERATED
 from weave.pages import words
-from weave.pages.words import N_, _
+from weave.pages.words import _
 from weave.sphinx_ext import base
 
 IN_NAVIGATION = re.compile(r"chapters/.*|docs/(?:reference/)?[^/]+|docs/[^/]+/index")
@@ -62,24 +63,6 @@ EDITION_FILES = (
 )
 # The copy button's script loads them from the edition's _static.
 ICONS = ("copy-button.svg", "check-solid.svg")
-# The theme's labels. Furo marks only some of them for translation.
-THEME = (
-    N_("Back to top"),
-    N_("Hide navigation sidebar"),
-    N_("Hide table of contents sidebar"),
-    N_("Home"),
-    N_("Next"),
-    N_("On this page"),
-    N_("Previous"),
-    N_("Search"),
-    N_("Toggle Light / Dark / Auto color theme"),
-    N_("Toggle site navigation sidebar"),
-    N_("Toggle table of contents sidebar"),
-)
-# The first alternative skips the page's text, in which an identifier may be spelled like a label.
-BETWEEN_TAGS = re.compile(
-    rf"<article\b.*</article>|(?<=>)\s*({'|'.join(THEME)})\s*(?=</(?:div|span)>)", re.DOTALL
-)
 # The style sheets keep the phrases of these elements whole. WebKit then breaks a line only at a
 # space, so it needs a <wbr> after each full-width punctuation mark.
 KEPT_WHOLE = re.compile(r"<(h1|th)\b.*?</\1>", re.DOTALL)
@@ -118,6 +101,7 @@ def configure(app: Sphinx, config: Config) -> None:
         config.html_baseurl = posixpath.join(config.html_baseurl, current.folder)
     # Translators: the site's name, in the sidebar and in every page's title for search engines
     config.html_title = _("Raft, Step by Step")
+    config.copyright = _("the authors of Raft, Step by Step. Text CC BY 4.0, code Apache-2.0")
     config.locale_dirs = []  # disables Sphinx's own translation, which translating.py replaces
     config.exclude_patterns = [*config.exclude_patterns, GENERATED]
     config.html_additional_pages = {}
@@ -194,7 +178,7 @@ def localize_page(page: str, pagename: str, current: Edition) -> str:
         return begin + posixpath.relpath(f"/{path}", f"/{current.folder}/{folder}")
 
     page = ADDRESS.sub(redirect, page)
-    page = BETWEEN_TAGS.sub(lambda found: _(found[1]) if found[1] else found[0], page)
+    page = theme_words.translated(page)
     page = KEPT_WHOLE.sub(lambda found: AFTER_PUNCTUATION.sub("<wbr>", found[0]), page)
     english = posixpath.relpath(f"/{pagename}.html", f"/{current.folder}/{folder}")
     page = switch.with_alternates(page, f"{current.folder}/{pagename}.html", current)

@@ -1,11 +1,13 @@
 """Tests the Chinese edition of a small book, before and after the English text changes."""
 
 import re
+import shutil
 import subprocess
 import sys
 from dataclasses import replace
 from pathlib import Path
 
+import lxml.html
 import pytest
 
 EXT = Path(__file__).resolve().parents[1]
@@ -27,6 +29,7 @@ ours = ["weave.sphinx_ext", "bookext.edition"]
 extensions = ours if os.environ.get("BOOK_LANGUAGE") else ["bookext.nodes"]
 weave_root = {str(ROOT)!r}
 html_theme = "furo"
+html_copy_source = html_use_index = False
 include_patterns = ["*.rst", "docs/*.rst"]
 """
 INDEX = """
@@ -96,7 +99,9 @@ def book(tmp_path_factory):
     )
     (root / "conf.py").write_text(CONF)
     (root / "index.rst").write_text(INDEX)
-    (root / "docs/later.rst").write_text("Later\n=====\n\n.. _deep:\n\nDeep down\n---------\n")
+    later = "Later\n=====\n\n.. _deep:\n\nDeep down\n---------\n\n.. toctree::\n\n   last\n"
+    (root / "docs/later.rst").write_text(later)
+    (root / "docs/last.rst").write_text("Last\n====\n")
     english = [sys.executable, "-m", "sphinx", "-Q", root, root / "site"]
     subprocess.run(english, check=True)
     edition = editions.load(directory)
@@ -138,7 +143,6 @@ def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, m
     assert 'href="../docs/later.html#deep"><span>Deep down' in page
     assert 'href="../_static/zh.css' in page
     assert sorted(path.name for path in site.glob("zh/**/*.html")) == [
-        "genindex.html",
         "index.html",
         "search.html",
     ]
@@ -149,6 +153,29 @@ def test_the_edition_is_built_inside_the_english_site_and_can_be_removed(book, m
     monkeypatch.setenv(sites.LANGUAGE_VARIABLE, "")
     sites.build_selected(site, book.root / "doctrees", Quiet)
     assert (site / "index.html").read_text("utf-8") == before and not (site / "zh").exists()
+
+
+def test_the_theme_has_no_english_words_except_names(book):
+    interface = book.catalogue(editions.INTERFACE)
+    shutil.copy(editions.named("zh").catalogue(editions.INTERFACE), interface)
+    try:
+        page = lxml.html.fromstring(built(book))
+    finally:
+        interface.unlink()
+    for element in page.xpath("//article | //script | //style"):
+        element.drop_tree()
+    shown = " ".join(page.xpath("//text() | //@aria-label | //@title | //@placeholder | //@alt"))
+    names = "Raft Step by etcd CC BY Apache Sphinx pradyunsg Furo English"
+    untranslated_title = "Later"
+    assert set(re.findall("[A-Za-z]+", shown)) == {*names.split(), untranslated_title}
+
+
+def test_the_sidebars_switches_and_the_links_of_headings_are_translated(book):
+    english, edition = (book.root / "site/index.html").read_text("utf-8"), editions.named("zh")
+    with use_translator(CatalogueTranslator(edition)):
+        page = localize_page(english, "index", edition)
+    assert 'aria-label="展开或收起“Later”"' in page
+    assert "Link to this" in english and "Link to this" not in page
 
 
 def test_a_changed_sentence_marks_exactly_its_paragraph_before_and_after_the_command(book):
