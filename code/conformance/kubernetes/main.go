@@ -42,7 +42,7 @@ func storeAt(client *kubernetes.Client) storage.Interface {
 	codec := serializer.NewCodecFactory(scheme).LegacyCodec(examplev1.SchemeGroupVersion)
 	versioner := storage.APIObjectVersioner{}
 	store, err := etcd3.New(client, etcd3.NewCompactor(client.Client, 0, clock.RealClock{}, nil), codec,
-		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} },
+		func() runtime.Object { return &example.Pod{} }, func() runtime.Object { return &example.PodList{} }, nil,
 		"/registry", "/pods/", schema.GroupResource{Resource: "pods"}, identity.NewEncryptCheckTransformer(),
 		etcd3.NewDefaultLeaseManagerConfig(), etcd3.NewDefaultDecoder(codec, versioner), versioner)
 	must(err)
