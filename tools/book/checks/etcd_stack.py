@@ -1,8 +1,8 @@
 """The check `etcd-stack`: a Put in a real etcd has the call path that the book draws.
 
 The check runs the commands of the map's goroutine dump as printed, except for their ports.
-It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd, and the
-procedures of "Recovering etcd".
+It also runs the chapters' `terminal` blocks that reproduce a symptom on stock etcd, the procedures
+of "Recovering etcd", and the remedies for etcd's open bugs.
 """
 
 import os
@@ -19,6 +19,8 @@ from book.common import process
 from book.common.paths import ROOT
 from book.lab.cluster import etcds
 from book.lab.conformance import peers
+from book.lab.remedies.etcd_bugs import BUGS
+from book.lab.remedies.etcd_operator import blocks
 from weave.etcd import facts
 from weave.pages import rst, terminal
 
@@ -52,7 +54,8 @@ def check(_: Context) -> Outcome:
         return broken("\n".join(errors))
     if not done.ok:
         return broken(f"{done.output}\n{MAP}: the commands failed or timed out")
-    return combined([compare(done.output, call_path()), etcd_recovery.check(programs)])
+    bugs = etcd_recovery.play_all(programs, blocks(), set(), BUGS)
+    return combined([compare(done.output, call_path()), etcd_recovery.check(programs), bugs])
 
 
 def recipes(page: Path) -> list[rst.Directive]:

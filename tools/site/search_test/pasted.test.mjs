@@ -142,6 +142,7 @@ for (const [line, name] of [
     "disallowed-v2-content",
   ],
   ["flag provided but not defined: -enable-v2", "flag-not-defined"],
+  ["Error: expected sha256 [118 21 148], got [180 12 94]", "snapshot-hash-differs"],
   [
     json({ msg: "failed to purge snap db file", error: "open /a/member/snap: permission denied" }),
     "failed-to-purge",

@@ -15,7 +15,8 @@ from weave.etcd import facts, links
 RECORD = "chapters/etcd-origins.tsv"
 # The parts of a quoted message that vary: an ellipsis, a number, a placeholder, a bracketed value.
 VARYING = re.compile(
-    r"…|\.\.\.|%\w|\[[^\]]*\]|\([^)]*\)|\b\w*\d\w*\b|\b(?:ID|NAME|URL|FILE|PATH|[A-Z])\b"
+    r"…|\.\.\.|%\w|\[[^\]]*\]|\([^)]*\)|\b(?!sha256\b)\w*\d\w*\b"
+    r"|\b(?:ID|NAME|URL|FILE|PATH|[A-Z])\b"
 )
 PREFIX = re.compile(r"^(etcdserver: )?(mvcc: )?")  # chapters quote errors with and without it
 COMMAND = re.compile(
