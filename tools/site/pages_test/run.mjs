@@ -19,6 +19,7 @@ import { operated } from "./figures.mjs";
 import { checkFirstScreens, checkFrontDoor } from "./first_screen.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
+import { checkFunctions, checkTranslatedFunctions } from "./functions.mjs";
 import { checkGuide, checkSharedProgress } from "./guide.mjs";
 import { checkLecture } from "./lecture.mjs";
 import { hasProduct } from "./manifest.mjs";
@@ -164,6 +165,7 @@ const pages = {
   glossary: "docs/glossary.html",
   "overview of functions": "docs/functions/index.html",
   "page of a function": "docs/functions/stepleader.html",
+  "page of a type": "docs/functions/raftlog.html",
   playground: "docs/playground.html",
   "opening page": "docs/what-raft-is-for.html",
   "opening of a part": "docs/parts/part-5.html",
@@ -291,12 +293,14 @@ async function checkEdition() {
   await checkLecture({ check, open, browser, root }, "zh/");
   await checkFrontDoor({ check, browser, root }, "zh/");
   await checkSharedProgress({ check, browser, root });
+  await checkTranslatedFunctions({ check, browser, root });
   await checkTranslatedNames({ check, browser, root });
   await checkTranslatedTerms({ check, browser, root });
 }
 
 async function checkReading() {
   await checkGuide({ check, axe, browser, root });
+  await checkFunctions({ check, browser, root });
   await checkNames({ check, axe, browser, root });
   await checkOldBrowser({ check, browser, root });
   await checkTerms({ check, axe, browser, root });

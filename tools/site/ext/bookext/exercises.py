@@ -149,6 +149,8 @@ class Exercises(SphinxDirective):
             for title, text in zip(HINTS, self.hints(exercise))
         ]
         title = make("h3", nodes.Text(words.text(exercise.title, f"exercise {folder.name}: title")))
+        titles = self.env.metadata[self.env.docname].setdefault("exercise_titles", {})
+        titles[exercise.id] = title.astext()
         return make(
             "article",
             *former(exercise.id),

@@ -10,6 +10,7 @@ from posixpath import basename, dirname, join, normpath
 
 from bs4 import BeautifulSoup  # a dependency of Furo
 
+from bookext import functions
 from weave.files import GENERATED
 
 NO_PAGE = "no-such-page"  # the tree for this name has no entry that is marked as current
@@ -38,6 +39,13 @@ def marked(tree, uri):
             out += [tree[end : box.end()], 'checked="" ']
             end = box.end()
     return "".join(out) + tree[end:]
+
+
+def marked_below(tree: str, subpage: str) -> str:
+    """Marks the overview as current on a function page, which has no entry. The link stays."""
+    uri = f"{basename(functions.OVERVIEW)}.html"
+    found: str = marked(tree, uri)
+    return found.replace(' href="#"', f' href="{uri}" data-subpage="{subpage}"', 1)
 
 
 def _current(found, last):
@@ -78,6 +86,8 @@ def setup(app):
         if tree := context.get("furo_navigation_tree"):
             uri = app.builder.get_relative_uri(join(dirname(pagename), NO_PAGE), pagename)
             context["furo_navigation_tree"] = marked(tree, uri)
+            if functions.of_page(app.env, pagename):
+                context["furo_navigation_tree"] = marked_below(tree, basename(pagename))
 
     app.connect("doctree-resolved", resolved)
     # Between these two handlers, Furo reads `toctree` and sets `furo_navigation_tree`.

@@ -92,7 +92,7 @@ def _fill_data(answer: Answer, twins: list[fill_twins.Lines]) -> dict[str, Any]:
 
 
 def _mark_functions(app: Sphinx, page: str, context: dict[str, Any]) -> None:
-    """The exercises are in the chapters, so each entry of `fills` also has its page's address."""
+    """The exercises are in the chapters, so each entry of `fills` also has a page and a title."""
     declared = functions.of_page(app.env, page)
     ours = [f"::{name}" for function in declared for name in function.listed]
     found = (fill for hole, fill in name_links.holes() if any(one.endswith(hole) for one in ours))
@@ -105,7 +105,9 @@ def _mark_functions(app: Sphinx, page: str, context: dict[str, Any]) -> None:
         if twins or f'data-answers="{answer.exercise.id}"' in text:
             text = _mark_others(text, answer, twins, nodes.Element())
             address = app.builder.get_relative_uri(page, fill.page)
-            fills[answer.exercise.id] = _fill_data(answer, twins) | {"page": address}
+            titles = app.env.metadata.get(fill.page, {}).get("exercise_titles", {})  # translated
+            title = titles.get(fill.id, answer.exercise.title)
+            fills[fill.id] = _fill_data(answer, twins) | {"page": address, "title": title}
     if fills:
         app.add_css_file("guide/write_it.css", priority=900)
         context.update(body=text, fills=json.dumps(fills))

@@ -28,6 +28,7 @@ func (n *node) stepWithWaitOption(wait bool) int {{
 """
 MORE_CONF = f"""
 extensions += ["bookext.function_pages", "bookext.symptoms", "bookext.write_it"]
+extensions += ["bookext.sidebar"]
 templates_path = [{str(ROOT / "tools/site/templates")!r}]
 html_context = dict(routes=[])
 """
@@ -173,6 +174,11 @@ def test_the_pane_and_the_call_path_lead_to_the_page(site):
     assert (second["first"], second["last"], second["ours"]) == (7, 27, None)
     found = parsed(site, "chapters/front-door").find_class("whole-function")
     assert [link.get("href") for link in found] == [f"../{NAME}.html"]
+
+
+def test_the_sidebar_marks_the_overview_and_still_links_to_it(site):
+    [link] = parsed(site).xpath("//a[contains(@class, 'current')]")
+    assert (link.get("href"), link.get("data-subpage")) == ("index.html", "wait")
 
 
 def test_the_pane_shows_a_branchs_commentary(site):

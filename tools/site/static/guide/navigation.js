@@ -16,7 +16,7 @@
       { link, href: link.getAttribute("href"), title: link.textContent },
     ]),
   );
-  const here = document.querySelector(".sidebar-tree a.current")?.dataset.page;
+  const here = document.querySelector(".sidebar-tree a.current:not([data-subpage])")?.dataset.page;
   const chaptersIn = (parent) => all("a[data-number]", parent).map((link) => link.dataset.page);
 
   function span(className, text) {
@@ -93,6 +93,14 @@
     }
   }
 
+  /** A function page is beside its overview, unless only the English edition has it. */
+  function addressOf({ href }, { page, subpage }) {
+    if (!subpage) return href;
+    const name = page.replace(/[^/]*$/, subpage);
+    const isHere = globalThis.BOOK_PAGES?.includes(name) ?? true;
+    return href.replace(`${page}.html`, `${isHere ? "" : "../"}${name}.html`);
+  }
+
   function showOffer(box, { position, finished }) {
     const solved = progress.solved();
     const page = pages.get(position.page);
@@ -101,7 +109,7 @@
     const link = box.querySelector("a");
     const { section, block } = position;
     const query = block ? `?block=${block}` : ""; // see tracking.js
-    link.href = page.href + (section && `${query}#${encodeURIComponent(section)}`);
+    link.href = addressOf(page, position) + (section && `${query}#${encodeURIComponent(section)}`);
     const heading = position.language === document.documentElement.lang ? position.heading : "";
     link.textContent = heading ? `${page.title} › ${heading}` : page.title;
     const chapters = count(chaptersIn(document), (name) => finished[name] === true);

@@ -5,7 +5,8 @@
 //                 "block": 3, "language": "en"}}
 //
 // `block` counts the blocks of text after the heading: see tracking.js. If it is 0 or absent, as in
-// what release 1.8.0 stored, the position is the heading.
+// what release 1.8.0 stored, the position is the heading. On a function page, `page` is the
+// overview of those pages, and `subpage` is the name within its folder, such as "stepleader".
 //
 // Pages are stored by name, not by address, so all editions share the progress under any path
 // prefix. `false` in `finished` means that the reader has removed the mark. Exercises have their
@@ -64,12 +65,13 @@
   function read() {
     const found = stored(READING);
     const { route, finished, position } = found.format === FORMAT ? found : {};
-    const { page, section, heading, block, language } = object(position);
+    const { page, subpage, section, heading, block, language } = object(position);
     return {
       route: text(route),
       finished: object(finished),
       position: {
         page: text(page),
+        subpage: /^[\w-]+$/.test(text(subpage)) ? subpage : undefined,
         section: text(section),
         heading: text(heading),
         block: Number.isInteger(block) && block > 0 ? block : 0,
@@ -132,9 +134,9 @@
   };
 
   /** Returns the IDs of the solved exercises, including those solved with the page's seed. */
-  function solved() {
+  function solved(states = ["passed"]) {
     const entries = Object.entries(object(stored(EXERCISES).exercises));
-    const ids = entries.filter(([, entry]) => entry?.state === "passed").map(([id]) => id);
+    const ids = entries.filter(([, entry]) => states.includes(entry?.state)).map(([id]) => id);
     return new Set(ids.map((id) => id.replace(`seed-${course.shown?.seed}/`, "")));
   }
 

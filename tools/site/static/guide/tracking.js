@@ -11,7 +11,8 @@
   const SAVE_INTERVAL_MS = 300;
   const SCREENS = 3; // scrolling this far is reading, and jumping this far skips text
   const HEADING = "article :is(section, article)[id] > :is(h1, h2, h3)";
-  const BLOCK = "article :is(p, pre, figure, dt, details, h4)";
+  const GO_LINE = ".branch-go .etcd-line"; // a function page's listing can be several screens long
+  const BLOCK = `article :is(p, pre, figure, dt, details, h4, ${GO_LINE})`;
   // A position must not open an answer, and only a translation has the edition's note.
   const UNCOUNTED =
     ":is(figure, aside, .exercise details, .question, .answer) *, .edition-note, .write-it-moved";
@@ -25,7 +26,9 @@
   }
 
   // The players and the editors add their own text later, so they cannot change the numbers.
-  const counted = new Set(all(BLOCK).filter((block) => !block.matches(UNCOUNTED)));
+  const counted = new Set(
+    all(BLOCK).filter((block) => block.matches(GO_LINE) || !block.matches(UNCOUNTED)),
+  );
 
   /** Returns a heading, followed by the blocks up to the next heading. */
   function blocksFrom(heading) {
@@ -37,6 +40,7 @@
 
   function hasStarted(part) {
     if (part.parentElement.closest("details:not([open])")) return false;
+    if (part.closest(".branch-code") && !isInWindow(part)) return false; // beside a longer text
     const { top, height } = part.getBoundingClientRect();
     return height > 0 && top < READING_LINE_PX;
   }
@@ -91,7 +95,7 @@
       link.addEventListener(type, carryPosition);
 
   const progress = globalThis.BOOK_PROGRESS;
-  const page = document.querySelector(".sidebar-tree a.current")?.dataset.page;
+  const { page, subpage } = document.querySelector(".sidebar-tree a.current")?.dataset ?? {};
   if (!page) return;
 
   // A visit that only looks something up, or leaves the route, keeps the saved position.
@@ -102,12 +106,20 @@
     Boolean(location.hash || location.search) || /\/search\b/.test(document.referrer);
   const isReturn = performance.getEntriesByType("navigation")[0]?.type !== "navigate";
   const isResumed =
-    saved.page === page && (!isLookUp || isReturn || location.hash === `#${saved.section}`);
-  let isReading = isResumed || !saved.page || (isOnRoute && !isLookUp);
+    saved.page === page &&
+    saved.subpage === subpage &&
+    (!isLookUp || isReturn || location.hash === `#${saved.section}`);
+  const isDetour = subpage && saved.page !== page; // from a chapter to a function page
+  let isReading = isResumed || !saved.page || (isOnRoute && !isLookUp && !isDetour);
 
   function savePosition() {
     if (!isReading) return;
-    const position = { page, ...currentPosition(), language: document.documentElement.lang };
+    const language = document.documentElement.lang;
+    const position = { page, subpage, ...currentPosition(), language };
+    if (subpage) {
+      const [subject] = document.querySelector("article h1").textContent.split(/[:：§]/);
+      position.heading = position.heading ? `${subject} › ${position.heading}` : subject;
+    }
     if (JSON.stringify(position) !== JSON.stringify(progress.read().position))
       progress.update((stored) => (stored.position = position));
   }
@@ -129,10 +141,7 @@
   if (!document.hidden && !isResumed) savePosition();
 
   const checkbox = document.querySelector(".page-progress input");
-  if (!checkbox) return; // a part is finished when its chapters are
-  const mark = (isFinished) => progress.update((stored) => (stored.finished[page] = isFinished));
-  checkbox.addEventListener("change", () => mark(checkbox.checked));
-  progress.watch(({ finished }) => (checkbox.checked = finished[page] === true));
+  if (!checkbox && !subpage) return; // a part is finished when its chapters are
 
   const ends = all(".chapter-end, .content > footer");
   const screensLeft = () => ends[0].getBoundingClientRect().top / innerHeight;
@@ -151,10 +160,15 @@
       hasRead &&= resumes || (ends.some(isInWindow) && !isInWindow(linkTarget()));
     }
     if (left > 0 && Math.abs(moved) <= 1) screensRead += moved;
-    isReading ||= screensRead > SCREENS && (isOnRoute || page.startsWith("chapters/"));
+    isReading ||= screensRead > SCREENS && (isOnRoute || subpage || page.startsWith("chapters/"));
   }
   addEventListener("scroll", noteReading);
   addEventListener("load", noteReading);
+  if (subpage) return; // a function page has no mark
+
+  const mark = (isFinished) => progress.update((stored) => (stored.finished[page] = isFinished));
+  checkbox.addEventListener("change", () => mark(checkbox.checked));
+  progress.watch(({ finished }) => (checkbox.checked = finished[page] === true));
   const observer = new IntersectionObserver((entries) => {
     noteReading(); // the observer can report a jump before the event "scroll" does
     const isUnmarked = progress.read().finished[page] === undefined;

@@ -8,6 +8,7 @@
   const KEY = "raft-step-by-step.write-it"; // "on" or "off", for all editions
   const PRESSED = `${KEY}.revealed`; // in sessionStorage: IDs, separated by spaces
   const CLOSED = "[data-write-it] [data-answers]:not([data-revealed])";
+  const KNOWN = ["passed", "shown"]; // the states of an exercise whose answer the reader has seen
   const TOP_PX = 64; // clears the bar at the top of a narrow window
 
   const { attempt, solved, watch } = globalThis.BOOK_PROGRESS;
@@ -78,7 +79,7 @@
   function prepare(id, fill) {
     // On a function's page, a detached element holds the state of a chapter's exercise.
     fill.article = fill.page
-      ? make("article", {}, make("h3", {}, fill.names.join(", ")))
+      ? make("article", {}, make("h3", {}, fill.title))
       : document.getElementById(fill.anchor);
     const mark = `[data-answers="${id}"]`;
     const figures = all(`figure.excerpt:is(${mark}, :has(.x-line${mark}))`);
@@ -120,7 +121,7 @@
       if (step && !on && step.contains(article)) home.after(article);
       // The mark is also right in a browser that stores nothing.
       const state = article.querySelector(".ex-mark")?.dataset.state;
-      const isKnown = pressed.has(id) || solved().has(id) || ["passed", "shown"].includes(state);
+      const isKnown = pressed.has(id) || solved(KNOWN).has(id) || KNOWN.includes(state);
       if (on && !isKnown) article.dataset.withholds = id;
       else delete article.dataset.withholds;
     }
