@@ -35,7 +35,13 @@ from weave.pages import rst
 
 BRIEF = 6  # lines of a starter's failures
 PRINTED = 30  # lines of what a program prints
-MARKS = {"": "", "started": "started", "passed": "✓ solved", "shown": "solution shown"}
+MARKS = {
+    "": "",
+    "started": "started",
+    "passed": "✓ solved",
+    "edited": "edited since it passed",
+    "shown": "solution shown",
+}
 
 
 def pick(name: str | None) -> Exercise:
@@ -57,7 +63,7 @@ def list_exercises() -> None:
     if not exercises:
         terminal.line("There are no exercises yet.")
         return
-    marks = [MARKS.get(progress.state(e, data), "") for e in exercises]
+    marks = [MARKS.get(progress.mark(e, data), "") for e in exercises]
     if terminal.console.is_terminal:
         table = for_terminal(("exercise", "title", "kind", "stars", "min", "state"))
         for e, mark in zip(exercises, marks, strict=True):
@@ -145,7 +151,7 @@ def check(exercise: Exercise, only: str = "") -> bool:
             f"{exercise.id}."
         )
         return verdict.passed
-    progress.record_check(exercise, verdict.passed)
+    progress.record_check(exercise, verdict.passed, files)
     _tell(exercise, verdict, untouched=files == workspace.starter(exercise))
     if exercise.step:
         step_files.offer_changes(exercise)

@@ -1,13 +1,14 @@
 """Stores the reader's progress as {"exercises": {id: {"state", "hints", "tries", "touched"}}}.
 
-"touched" is the Unix time of the entry's last change. An imported entry may also have the page's
-lists of checksums, which only `join` changes.
+"touched" is the Unix time of the entry's last change. The list "passed" has the checksums of the
+answers that have passed. An imported entry may also have the page's list "compiled".
 Several commands may run at once, so the file is changed under a lock and replaced atomically.
 """
 
 import json
 import time
-from collections.abc import Callable
+import zlib
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 from typing import Any
@@ -116,14 +117,40 @@ def note(exercise: Exercise, **changes: Any) -> None:
     _change(exercise, lambda entry: entry.update(changes))
 
 
-def record_check(exercise: Exercise, passed: bool) -> None:
-    """Records a check. The states "passed" and "shown" are final, as in `Marks.tried` in
-    marks.js."""
+def checksum(files: dict[str, str]) -> str:
+    """Returns the checksum under which an entry lists an answer."""
+    texts = "\0".join(files[path] for path in sorted(files))
+    return f"{zlib.crc32(texts.encode()):08x}"
+
+
+def _joined_checksums(*lists: object) -> list[str]:
+    """Joins lists of checksums, and keeps the latest. Other values are ignored."""
+    valid = [each for found in lists if isinstance(found, list) for each in found]
+    latest_first = dict.fromkeys(each for each in reversed(valid) if isinstance(each, str))
+    return list(latest_first)[:MAX_CHECKSUMS][::-1]
+
+
+def is_edited(entry: ProgressData, files: dict[str, str]) -> bool:
+    """Whether the exercise has passed with another answer than `files`. An entry of an earlier
+    release may list no answers, and then its answer is assumed to be the one that passed."""
+    listed = _joined_checksums(entry.get("passed"))
+    return bool(listed) and checksum(files) not in listed
+
+
+def is_solved(entry: ProgressData, files: dict[str, str]) -> bool:
+    return entry.get("state") == "passed" and not is_edited(entry, files)
+
+
+def record_check(exercise: Exercise, passed: bool, files: dict[str, str]) -> None:
+    """Records a check of `files`. The states "passed" and "shown" are final, as in `Marks.tried`
+    in marks.js."""
 
     def count_try(entry: ProgressData) -> None:
         entry["tries"] += 1
         if entry["state"] not in ("shown", "passed"):
             entry["state"] = "passed" if passed else "started"
+        if passed and entry["state"] == "passed":
+            entry["passed"] = _joined_checksums(entry.get("passed"), [checksum(files)])
 
     _change(exercise, count_try)
 
@@ -143,8 +170,9 @@ def record_hints(exercise: Exercise, count: int) -> None:
     _change(exercise, lambda entry: entry.update(hints=max(entry["hints"], count)))
 
 
-def join(exercise: Exercise, imported: ProgressData) -> None:
-    """Merges imported progress. The more advanced state wins, as in `joined` in entries.js."""
+def join(exercise: Exercise, imported: ProgressData, solved: Sequence[dict[str, str]] = ()) -> None:
+    """Merges imported progress. The more advanced state wins, as in `joined` in entries.js.
+    `solved` are the answers of either side that count as solved."""
 
     def merge(entry: ProgressData) -> None:
         known = [each for each in (entry["state"], imported.get("state")) if each in ORDER]
@@ -153,11 +181,11 @@ def join(exercise: Exercise, imported: ProgressData) -> None:
             count = imported.get(name)
             entry[name] = max(entry[name], count if isinstance(count, int) else 0)
         for name in CHECKSUM_LISTS:
-            both = (entry.get(name), imported.get(name))
-            lists = [each for each in both if isinstance(each, list)]
-            checksums = [each for found in lists for each in found if isinstance(each, str)]
-            if latest_first := list(dict.fromkeys(reversed(checksums))):
-                entry[name] = latest_first[:MAX_CHECKSUMS][::-1]
+            if checksums := _joined_checksums(entry.get(name), imported.get(name)):
+                entry[name] = checksums
+        # Once there is a list, a solved answer that is missing from the list would count as edited.
+        if entry.get("passed"):
+            entry["passed"] = _joined_checksums([*map(checksum, solved)], entry["passed"])
 
     _change(exercise, merge)
 
@@ -167,6 +195,19 @@ def state(exercise: Exercise, data: ProgressData | None = None) -> str:
         return ""
     entry = (load() if data is None else data)["exercises"].get(exercise.id, {})
     return str(entry.get("state", "started"))
+
+
+def mark(exercise: Exercise, data: ProgressData) -> str:
+    """Returns the state, or "edited" for a solved exercise whose answer is not the one that
+    passed."""
+    stored, entry = state(exercise, data), data["exercises"].get(exercise.id, {})
+    if stored != "passed" or not entry.get("passed"):
+        return stored
+    for read in (workspace.apparent_answer, workspace.readers_files):  # the first is much faster
+        with suppress(Refusal, OSError):  # ./book check reports a missing or unreadable file
+            if not is_edited(entry, read(exercise)):
+                return stored
+    return "edited"
 
 
 def latest(exercises: list[Exercise]) -> Exercise:

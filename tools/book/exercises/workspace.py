@@ -159,6 +159,17 @@ def readers_files(exercise: Exercise, where: Path | None = None) -> dict[str, st
     return found
 
 
+def apparent_answer(exercise: Exercise) -> dict[str, str]:
+    """Returns the files that are named like answers. Unless the reader has added such a file, the
+    result equals `readers_files`, which must generate the stage's tree to learn the paths."""
+    folder, patterns = exercise.workspace, ("answer.???", steps.SOURCE, "code/**/*.[ch]pp")
+    return {
+        file.relative_to(folder).as_posix(): saved.text(file.read_bytes(), shown(file))
+        for pattern in patterns
+        for file in folder.glob(pattern)
+    }
+
+
 def answer_paths(exercise: Exercise, folder: Path) -> dict[str, str]:
     """Returns, for each file of the starter, the path of the reader's version in `folder`."""
     return migration.answer_paths(exercise.stage, folder, starter(exercise))

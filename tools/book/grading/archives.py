@@ -24,6 +24,7 @@ from book.grading.invalid_submission import InvalidSubmission
 MAX_FILES = 10_000  # the maximum number of files in an archive
 MAX_TOTAL_BYTES = 200_000_000  # their maximum total size
 TAR_BYTES_PER_FILE = 2048  # headers and padding
+ZIP_RECORD = b"PK\x01\x02"  # begins each record of a zip's central directory
 # Canvas and browsers number a second upload as raft.tar-1.gz or raft.tar (1).gz.
 SUFFIX = re.compile(r"(?i)\.(zip|tgz|tbz2?|txz|tar|tar(-\d+| ?\(\d+\))?\.(gz|bz2|xz))$")
 DECOMPRESSORS: dict[bytes, Callable[..., Any]] = {
@@ -140,6 +141,9 @@ def _entries(file: Path) -> Iterator[list[Entry]]:
 
 def _zip_entries(archive: zipfile.ZipFile) -> Iterator[Entry]:
     for member in archive.infolist():
+        # If a record's length is damaged, zipfile takes the next files' records for its comment.
+        if ZIP_RECORD in member.comment:
+            raise zipfile.BadZipFile("its list of files is damaged")
         if stat.S_ISLNK(member.external_attr >> 16):
             yield Entry(member.filename)
         elif not member.filename.startswith("__MACOSX/"):

@@ -4,6 +4,7 @@ practice/. The pages read and write the same format (tools/site/play/js/exercise
 import json
 import tempfile
 import zipfile
+from contextlib import suppress
 from pathlib import Path
 
 from book.common import terminal
@@ -46,6 +47,13 @@ def write(out: Path | None) -> None:
         terminal.line(f"The previous file is kept as {shown(spare)}.")
     temporary.replace(target)
     terminal.line(f"{contents} in {shown(target)}.")
+    answers = texts | {name: browser_files.answer(of_browser, name) for name in seeded}
+    edited = [name for name in marks if progress.is_edited(marks[name], answers.get(name, {}))]
+    if edited:
+        terminal.warn(
+            f"These answers have been edited since they passed: {', '.join(edited)}. Before you "
+            "submit the zip, check them and export it again."
+        )
     terminal.line(
         f'To load it, use "Open a zip" below the exercises on any page, or run {command()} import.'
     )
@@ -90,7 +98,7 @@ def read(file: Path) -> None:
                 if (practice / each.id).is_dir():
                     imported += _import_exercise(each, practice, marks.get(each.id, {}))
                 elif browser_files.can_restore(of_browser, each):
-                    progress.join(each, marks.get(each.id, {}))
+                    progress.join(each, marks.get(each.id, {}), _solved_answers(each))
             for each in browser_files.variants(of_browser, exercises):
                 progress.join(each, marks.get(each.id, {}))
     if contents := _contents(imported, browser_files.store(of_browser, PRACTICE)):
@@ -129,7 +137,8 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: ProgressData) ->
         terminal.warn(f"{exercise.id} was not imported: {unfit.message}")
         return False
     workspace.migrate(exercise)
-    starter, solved = workspace.starter(exercise), progress.state(exercise) == "passed"
+    starter, solved = workspace.starter(exercise), _solved_answers(exercise)
+    imported = [files] if progress.is_solved(marks, files) else []
     differing = loop.changed(exercise, files)
     if not exercise.workspace.exists():
         workspace.write(exercise.workspace, files | workspace.companions(exercise))
@@ -137,15 +146,23 @@ def _import_exercise(exercise: Exercise, practice: Path, marks: ProgressData) ->
         differing = [*files]
     elif files == starter:
         differing = []
-    elif differing and solved and marks.get("state") != "passed":
+    elif differing and solved and not imported:
         for path in differing:
             _save_as_backup(exercise.workspace / path, files[path])
     else:
         loop.put(exercise, files, [p for p in differing if p in loop.changed(exercise, starter)])
-    progress.join(exercise, marks)
+    progress.join(exercise, marks, solved + imported)
     if exercise.step and differing and not loop.changed(exercise, files):
         step_files.record_bases(replaced=exercise)
     return bool(differing)
+
+
+def _solved_answers(exercise: Exercise) -> list[dict[str, str]]:
+    """Returns a list with the local answer if that answer is solved, or else an empty list."""
+    with suppress(Refusal):
+        if progress.mark(exercise, progress.load()) == "passed":
+            return [workspace.readers_files(exercise)]
+    return []
 
 
 def _save_as_backup(path: Path, text: str) -> None:

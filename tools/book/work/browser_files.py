@@ -49,6 +49,11 @@ def variants(files: dict[str, bytes], exercises: list[Exercise]) -> list[Exercis
     return [replace(known[public], id=name) for name, public in pairs if public in known]
 
 
+def answer(files: dict[str, bytes], variant: str) -> dict[str, str]:
+    """Returns the answer to one of the `variants`, by that variant's ID."""
+    return {"answer.txt": files[f"{variant}/answer.txt"].decode(errors="replace")}
+
+
 def can_restore(files: dict[str, bytes], exercise: Exercise) -> bool:
     """Whether `files` have a text for the exercise's button *Restore my text*."""
     return any(path.startswith(f"{FOLDER}/restore/{exercise.id}/") for path in files)

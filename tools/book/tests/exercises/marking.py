@@ -13,4 +13,4 @@ def many(file: str, exercise: str) -> None:
     progress.PROGRESS = Path(file)
     progress.PRACTICE = progress.PROGRESS.parent
     for _ in range(TIMES):
-        progress.record_check(cast(Any, SimpleNamespace(id=exercise)), False)
+        progress.record_check(cast(Any, SimpleNamespace(id=exercise)), False, {})

@@ -226,14 +226,14 @@ def test_edited_code_of_the_book_is_named(tmp_path, monkeypatch):
 def test_marks_are_those_of_the_page(hunt):
     loop.start(hunt)
     for passed, mark in ((False, "started"), (True, "passed"), (False, "passed")):
-        progress.record_check(hunt, passed)
+        progress.record_check(hunt, passed, workspace.starter(hunt))
         assert progress.state(hunt) == mark
     loop.solution(hunt, print_only=False)
     assert progress.state(hunt) == "passed"
     progress.note(hunt, state="started")
     progress.record_solution_shown(hunt)
     for passed in (False, True):
-        progress.record_check(hunt, passed)
+        progress.record_check(hunt, passed, workspace.starter(hunt))
         assert progress.state(hunt) == "shown"
     assert progress.load()["exercises"][hunt.id]["tries"] == 5
 

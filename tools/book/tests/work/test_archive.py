@@ -6,9 +6,9 @@ import zipfile
 import pytest
 
 from book.common.refusal import Refusal
-from book.exercises import loop, model, progress
+from book.exercises import loop, model, progress, workspace
 from book.grading import copies
-from book.grading.submissions import find
+from book.grading.submissions import Submission, find
 from book.project import handed_in
 from book.tests.samples import hunt_toml
 from book.work import archive
@@ -42,9 +42,15 @@ def hunt(tmp_path, monkeypatch):
     return model.load(path)
 
 
-def page(file, state="passed", **texts):
+def passes(exercise):
+    progress.record_check(exercise, True, workspace.readers_files(exercise))
+
+
+def page(file, state="passed", passed=None, **texts):
     """A zip as a page saves it: see tests/exercises/work.test.mjs."""
     marks = {"exercises": {ID: {"state": state, "hints": 2, "tries": 3}}}
+    if passed:
+        marks["exercises"][ID]["passed"] = [progress.checksum(passed)]
     with zipfile.ZipFile(file, "w") as zipped:
         for name, text in (texts or BOTH).items():
             zipped.writestr(f"practice/{ID}/{CODE if name == 'code' else 'answer.txt'}", text)
@@ -70,7 +76,7 @@ def test_an_export_can_be_imported_and_graded(hunt, tmp_path, capsys):
     with pytest.raises(Refusal, match="there is no work to export"):
         archive.write(None)
     (hunt.workspace / CODE).write_text("// mine\n")
-    progress.record_check(hunt, True)
+    passes(hunt)
     uploads = tmp_path / "handed-in"
     uploads.mkdir()
     archive.write(uploads / "ann.zip")
@@ -99,12 +105,71 @@ def test_a_solved_local_answer_is_not_replaced(hunt, tmp_path):
     loop.start(hunt)
     local = hunt.workspace / CODE
     local.write_text("// solved\n")
-    progress.record_check(hunt, True)
+    passes(hunt)
     for _ in range(2):
         archive.read(page(tmp_path / "page.zip", "started"))
     assert local.read_text() == "// solved\n"
     assert [p.read_text() for p in local.parent.glob("*.bak*")] == ["// mine\n"]
     assert progress.state(hunt) == "passed"
+
+
+def listed(capsys):
+    capsys.readouterr()
+    loop.list_exercises()
+    return capsys.readouterr().out.splitlines()[0]
+
+
+def test_the_list_and_the_export_name_an_answer_that_was_edited_since_it_passed(hunt, capsys):
+    loop.start(hunt)
+    (hunt.workspace / CODE).write_text("// solved\n")
+    passes(hunt)
+    for text, is_edited in (("// spoiled\n", True), ("// solved\r\n", False)):
+        (hunt.workspace / CODE).write_text(text)
+        assert listed(capsys).endswith("edited since it passed" if is_edited else "✓ solved")
+        archive.write(None)
+        assert (ID in capsys.readouterr().err) == is_edited
+        assert progress.state(hunt) == "passed"
+
+
+def test_listing_a_solved_answer_generates_no_tree(hunt, capsys, monkeypatch):
+    loop.start(hunt)
+    passes(hunt)
+    monkeypatch.setattr(workspace, "tree", lambda stage: pytest.fail(f"generated {stage}"))
+    assert listed(capsys).endswith("✓ solved")
+
+
+def test_a_record_without_checksums_stays_solved(hunt, tmp_path, capsys):
+    loop.start(hunt)
+    (hunt.workspace / CODE).write_text("// solved\n")
+    progress.note(hunt, state="passed")
+    assert listed(capsys).endswith("✓ solved")
+    archive.write(None)
+    assert not capsys.readouterr().err
+
+
+@pytest.mark.parametrize("has_checksums", [True, False])
+def test_an_edited_answer_does_not_replace_a_solved_one(hunt, tmp_path, capsys, has_checksums):
+    loop.start(hunt)
+    (hunt.workspace / CODE).write_text("// solved\n")
+    if has_checksums:
+        passes(hunt)
+    progress.note(hunt, state="passed")
+    archive.read(page(tmp_path / "page.zip", passed={CODE: "// before the edit\n"}))
+    assert (hunt.workspace / CODE).read_text() == "// solved\n"
+    assert listed(capsys).endswith("✓ solved")
+
+
+def test_a_solved_answer_without_checksums_replaces_an_edited_one(hunt, tmp_path, capsys):
+    loop.start(hunt)
+    passes(hunt)
+    (hunt.workspace / CODE).write_text("// spoiled\n")
+    archive.read(page(tmp_path / "page.zip"))
+    assert (hunt.workspace / CODE).read_text() == "// mine\n"
+    assert listed(capsys).endswith("✓ solved")
+
+
+def test_the_checksum_of_an_answer_is_the_pages():
+    assert progress.checksum({"answer.txt": "123456789"}) == "cbf43926"  # as in marks.test.mjs
 
 
 REPAIR = "practice/.browser/edits/log-0a1b2c3d.json"
@@ -186,3 +251,20 @@ def test_a_zip_with_two_versions_of_a_file_is_refused(hunt, tmp_path, read):
     with pytest.raises(Refusal, match=f"{CODE} twice"):
         read(file)
     assert not hunt.workspace.exists()
+
+
+@pytest.mark.parametrize(
+    "landmark, offset",
+    [(b"// mine", 0), (b"practice/", 0), (b"PK\x01\x02", 33)],
+    ids=["an answer", "a path", "the length of a comment"],
+)
+def test_a_zip_with_a_flipped_bit_is_neither_imported_nor_graded(hunt, tmp_path, landmark, offset):
+    file = page(tmp_path / "page.zip")
+    data = bytearray(file.read_bytes())
+    data[data.index(landmark) + offset] ^= 1
+    file.write_bytes(data)
+    with pytest.raises(Refusal, match="can't be unpacked"):
+        archive.read(file)
+    assert not (tmp_path / "practice").exists()
+    with copies.opened(Submission("ann", file)) as work:
+        assert not work.ids([hunt]) and "can't be unpacked" in work.unopened_archives()[0]
