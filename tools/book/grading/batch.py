@@ -57,6 +57,7 @@ class Batch:
     out: Path
     rows: dict[str, list[Grade]] = field(default_factory=dict)
     failed: dict[str, str] = field(default_factory=dict)
+    remarks: dict[str, str] = field(default_factory=dict)  # for grades.csv; they change no mark
     review: Review = field(default_factory=Review)
     unchanged: int = 0
     stopping: bool = False
@@ -371,6 +372,7 @@ def _grade_submission(
         more |= {"score": plain(score), "output": manual_marks.note(*total)}
     write_if_changed(file, grading.gradescope(grades, **more))
     other.unlink(missing_ok=True)
+    batch.remarks[submission.name] = doubts.shown_solutions(submission, grades)
     batch.rows[submission.name] = grades
 
 
@@ -447,14 +449,18 @@ def table(batch: Batch, names: Iterable[str]) -> str:
         late = lateness.of(course, name).days
         if withheld := batch.review.withholding_reason(name):
             cells = [*[""] * len(columns), late or "", *[""] * len(budget), ""]
-            rows.append([name, *cells, course.total(grades)[1], withheld])
+            rows.append([name, *cells, course.total(grades)[1], _remark(batch, name, withheld)])
             continue
         left = [max(0, course.budget(name) - max(0, late - course.free_days)) for _ in budget]
         scores = [g.score for g in grades]
         total = batch.total(name, grades)
         remark = _notes_column(grades) if total == course.total(grades) else "total set by --mark"
-        rows.append([name, *scores, late, *left, *total, remark])
+        rows.append([name, *scores, late, *left, *total, _remark(batch, name, remark)])
     return spreadsheets.to_csv(rows)
+
+
+def _remark(batch: Batch, name: str, about_mark: str) -> str:
+    return "; ".join(filter(None, (about_mark, batch.remarks.get(name))))
 
 
 def _notes_column(grades: list[Grade]) -> str:

@@ -137,7 +137,7 @@ class Work:
             if is_edited(exercise, texts := _answers(exercise, copy)):
                 versions.setdefault(tuple(texts.values()), copy)
         edited = list(versions.values()) or _repaired_elsewhere(exercise, found)
-        return [copy for copy in edited if not _is_practice(exercise, copy)] or edited or found[:1]
+        return [copy for copy in edited if not is_practice(exercise, copy)] or edited or found[:1]
 
     def answer_files(self, exercise: Exercise) -> list[Path]:
         """The files of all copies of an answer."""
@@ -201,7 +201,7 @@ def _of_seed(exercise: Exercise, found: list[Copy]) -> list[Copy]:
     return [copy for copy in found if not (exercise.task and is_for_another_seed(copy))] or found
 
 
-def _is_practice(exercise: Exercise, copy: Copy) -> bool:
+def is_practice(exercise: Exercise, copy: Copy) -> bool:
     """Whether the copy is for the public version of an exercise that the course varies. A page and
     ./book start save a progress file beside their answers, whereas a handout does not."""
     if not variant.is_variant(exercise) or not (copy.practice / PROGRESS.name).is_file():

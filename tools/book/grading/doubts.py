@@ -5,7 +5,6 @@ its claims never change the points.
 
 import json
 import re
-import zlib
 from collections.abc import Callable
 from contextlib import suppress
 from dataclasses import dataclass, field, replace
@@ -16,6 +15,7 @@ from book.exercises.checker import Verdict
 from book.exercises.grades import Doubt, Grade
 from book.exercises.model import Exercise
 from book.exercises.progress import PROGRESS
+from book.exercises.progress import checksum as checksum_of
 from book.grading import copies, submissions, unread, variant
 from book.grading.invalid_submission import REFUSED, InvalidSubmission
 from book.grading.review import Concern
@@ -29,6 +29,7 @@ COMPARE_TESTS = "try the answer in the exercise's page, and give the credit that
 READ_ERROR = "read the error in the feedback; if the answer deserves credit, set it with --mark"
 ASK = "ask the student for the answer, or confirm the points"
 DECIDE = "decide whether that answer earns the points, or ask the student to submit it again"
+ASK_FOR_VARIANT = "keep the mark, or ask the student to solve the version in the handout"
 PROGRESS_FILE = re.compile(r"(?i)progress.*\.json")  # also after a browser has renamed the file
 SAVED_ID = re.compile(r"(?s)(?:seed-(\d{1,15})/)?(.*)")  # see Exercise.saved_id
 MAX_COPIES = 10  # of one answer, that are checked against other variants
@@ -39,10 +40,11 @@ Passes = Callable[[Exercise, dict[str, str]], bool]
 @dataclass
 class Progress:
     """The claims of a student's progress files. `solved` has pairs of an ID and a seed, which is 0
-    for the public version. `compiled` has an ID and a `checksum` for each text that the page has
-    compiled."""
+    for the public version. `shown` has the IDs whose solution the student has opened. `compiled`
+    has an ID and a `checksum` for each text that the page has compiled."""
 
     solved: set[tuple[str, int]] = field(default_factory=set)
+    shown: set[str] = field(default_factory=set)
     compiled: set[tuple[str, str]] = field(default_factory=set)
 
 
@@ -58,6 +60,8 @@ def read_progress(work: copies.Work) -> Progress:
                 # After "Start again", or a look at the solution, only the list records a success.
                 if entry.get("state") == "passed" or entry.get("passed"):
                     found.solved.add((name, int(parts[1] or 0)))
+                if entry.get("state") == "shown":
+                    found.shown.add(name)
                 if isinstance(entry.get("compiled"), list):
                     found.compiled |= {(name, str(each)) for each in entry["compiled"]}
     return found
@@ -65,8 +69,7 @@ def read_progress(work: copies.Work) -> Progress:
 
 def checksum(files: dict[str, str]) -> str:
     """Returns the checksum under which the page records an answer that it has compiled."""
-    texts = [files[path] for path in sorted(files) if path.endswith((".cpp", ".hpp"))]
-    return f"{zlib.crc32(chr(0).join(texts).encode()):08x}"
+    return checksum_of({path: files[path] for path in files if path.endswith((".cpp", ".hpp"))})
 
 
 def refused(exercise: Exercise, reason: str) -> Doubt:
@@ -90,10 +93,15 @@ def about_result(
 
 
 def flagged(grade: Grade, work: copies.Work, progress: Progress, passes: Passes) -> Grade:
-    """Withholds a failing grade of the visible tests if the upload shows the exercise as solved."""
+    """Withholds a failing grade of the visible tests if the upload shows the exercise as solved,
+    and lists the grade if the only answer is practice."""
     if grade.passed or grade.hidden or grade.is_withheld:
         return grade
-    doubt = _right_answer(grade.exercise, work, passes) or _claim(grade, progress)
+    doubt = (
+        _right_answer(grade.exercise, work, passes)
+        or _claim(grade, progress)
+        or _only_practice(grade.exercise, work, passes)
+    )
     if not doubt:
         return grade
     return replace(grade, concern=doubt._replace(problem=printable(doubt.problem)))
@@ -136,6 +144,21 @@ def _claim(grade: Grade, progress: Progress) -> Doubt | None:
     return Doubt(problem, COMPARE if grade.started else ASK)
 
 
+def _only_practice(exercise: Exercise, work: copies.Work, passes: Passes) -> Doubt | None:
+    """Returns a doubt that withholds nothing if the graded answer is for the public version of an
+    exercise that a page cannot seed. `Work.copies` prefers any answer to the course's version."""
+    if not variant.is_variant(exercise) or exercise.task or not (found := work.copies(exercise)):
+        return None
+    files = submissions.files(exercise, found[0].practice)
+    public = variant.original(exercise)
+    if not all(copies.is_edited(version, files) for version in (exercise, public)):
+        return None
+    if not copies.is_practice(exercise, found[0]) and not passes(public, files):
+        return None
+    problem = f"the only answer to {exercise.id} is {_for_another(exercise, 0)}"
+    return Doubt(problem, ASK_FOR_VARIANT, withholds=False)
+
+
 def _for_another(exercise: Exercise, seed: int) -> str:
     """Says how the variant of `seed` differs from the course's `exercise`."""
     own = variant.seed_of(exercise)
@@ -152,6 +175,19 @@ def with_request(grade: Grade) -> Grade:
         return grade
     request = f"Ask your teacher to review this mark: {grade.concern.problem}."
     return replace(grade, output=f"{grade.output}\n{request}")
+
+
+def shown_solutions(submission: Submission, grades: list[Grade]) -> str:
+    """Returns the remark that names the submitted exercises whose solution the student opened."""
+    started = {grade.exercise.id: grade.exercise for grade in grades if grade.started}
+    with copies.opened(submission) as work:
+        shown = read_progress(work).shown
+    names = [
+        name + " (public version)" * variant.is_variant(exercise)
+        for name, exercise in started.items()
+        if name in shown
+    ]
+    return f"the solution was shown: {', '.join(names)}" if names else ""
 
 
 def concerns(submission: Submission, grades: list[Grade]) -> list[Concern]:

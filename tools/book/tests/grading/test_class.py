@@ -103,20 +103,23 @@ def test_no_mark_is_withheld_in_an_ordinary_class_of_30(tmp_path: Path) -> None:
     ]
     compositions = [(composed, 60), (OWN + composed, 20), (OWN, 0)]
     students = itertools.product(predictions, compositions, (0, 1))
-    expected, times = {}, "submission,time\n"
+    expected, times, only_practised = {}, "submission,time\n", []
     for number, ((answer, practice, points), (script, more), days_late) in enumerate(students):
         states = {COMPOSE: {"state": "passed" if more else "started"}}
         files = {f"sheet/{EASY}/answer.txt": answer, f"practice/{COMPOSE}/answer.txt": script}
         if practice:
-            states[EASY] = {"state": "passed"}
+            states[EASY] = {"state": "shown" if days_late else "passed"}
             files[f"practice/{EASY}/answer.txt"] = practice
         files["practice/progress.json"] = json.dumps({"exercises": states})
         name = f"student{number:02}"
         workspace.write(tmp_path / "in" / name, files)
+        if answer == seeded.text("answer.txt"):
+            only_practised.append((name, ""))
         times += f"{name},2026-11-0{2 + days_late} 12:00\n"
         expected[name] = f"{(points + more) * (1 - 0.2 * days_late):g}"
     put(tmp_path / "course.toml", ORDINARY)
     put(tmp_path / "times.csv", times)
     put(tmp_path / "hidden" / COMPOSE / "judge.cpp", HIDDEN_JUDGE)
     assert len(expected) == 30 and graded(tmp_path) == expected
-    assert table(tmp_path, "review.csv") == []
+    listed = [(row["submission"], row["mark"]) for row in table(tmp_path, "review.csv")]
+    assert listed == only_practised

@@ -116,9 +116,42 @@ def test_a_progress_file_earns_nothing_and_its_doubt_outlasts_a_second_run(tmp_p
     assert table(tmp_path, "grades.csv")[0]["points"] == "7"
 
 
-def test_progress_says_nothing_about_a_seeded_variant(tmp_path: Path) -> None:
-    rules = f"seed = 2026\nvariants = 2\n{ITEM}"
-    assert result(tmp_path, [(ANSWER, RIGHT), progress()], rules)[:2] == ("0", "")
+SEEDED = f"seed = 2026\nvariants = 2\n{ITEM}"
+ONLY_PRACTICE = {
+    "solved in the page": [(ANSWER, RIGHT), progress()],
+    "begun in the page": [(ANSWER, WRONG), progress("started")],
+    "downloaded from the page": [("bars-and-blanks.answer.txt", RIGHT)],
+}
+
+
+@pytest.mark.parametrize("case", ONLY_PRACTICE)
+def test_practice_that_is_the_only_answer_is_listed_but_not_withheld(
+    tmp_path: Path, case: str
+) -> None:
+    problem = "is for the public version, whereas the course has seed 2026"
+    points, problems, _ = result(tmp_path, ONLY_PRACTICE[case], SEEDED)
+    assert (points, problems) == ("0", f"the only answer to {EASY.id} {problem}")
+
+
+def test_the_public_starter_is_no_practice(tmp_path: Path) -> None:
+    assert result(tmp_path, [(ANSWER, STARTER), progress("started")], SEEDED)[:2] == ("0", "")
+
+
+@pytest.mark.parametrize(
+    "members, points, remark",
+    [
+        ([(ANSWER, RIGHT), progress("shown")], "10", f"the solution was shown: {EASY.id}"),
+        ([(ANSWER, WRONG), progress("shown")], "0", f"the solution was shown: {EASY.id}"),
+        ([(ANSWER, RIGHT), progress("shown", OTHER)], "10", ""),
+        ([(ANSWER, RIGHT), progress()], "10", ""),
+    ],
+)
+def test_a_shown_solution_gets_a_remark_and_keeps_its_mark(
+    tmp_path: Path, members: Members, points: str, remark: str
+) -> None:
+    for _ in range(2):  # the second run reuses the saved result
+        assert result(tmp_path, members)[:2] == (points, "")
+        assert table(tmp_path, "grades.csv")[0]["remark"] == remark
 
 
 @pytest.mark.parametrize(
