@@ -2,8 +2,8 @@
 // page-fc0b77000.zip and .json are the zip and the localStorage that this release's pages wrote.
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { strFromU8, strToU8, unzipSync, zipSync } from "fflate";
 import { checksumOfCode } from "../play/js/exercises/checksums.js";
+import { unzip, zip as zipBytes } from "../play/js/exercises/zip.js";
 import { ID as FILL_ID, PAGE as FILL_PAGE, arrives, hands } from "./code_hands.mjs";
 import { resize } from "./driver.mjs";
 import { hands as benchOf } from "./listings.mjs";
@@ -18,10 +18,8 @@ const OLD = "../../book/tests/exercises/page-fc0b77000";
 
 const fileOf = (path) => readFileSync(new URL(path, import.meta.url));
 const pathOf = (name) => `practice/three-processes/${name}/answer.txt`;
-const mapValues = (object, change) =>
-  Object.fromEntries(Object.entries(object).map(([key, value]) => [key, change(value)]));
-const zipOf = (files) => Buffer.from(zipSync(mapValues(files, (text) => strToU8(text))));
-const textsIn = (zip) => mapValues(unzipSync(zip), (bytes) => strFromU8(bytes));
+const zipOf = async (files) => Buffer.from(await zipBytes(files));
+const textsIn = (zip) => unzip("work.zip", new Uint8Array(zip), () => true);
 const press = (within, name) => within.getByRole("button", { name, exact: true }).click();
 const boxOf = (page) => page.locator("raft-work");
 const storageOf = (page) => page.evaluate(() => ({ ...localStorage }));
@@ -106,6 +104,45 @@ export async function checkBackup(tools) {
     }
   });
 
+  await step("an answer that was edited since it passed says so", async (newBrowser) => {
+    const { page } = await newBrowser();
+    const it = exercise(page, ORDER);
+    await it.solve();
+    await it.write("spoiled");
+    await it.shows("spoiled", "edited since it passed");
+    const zip = await saveZip(page);
+    await boxOf(page).getByText(`since they passed: three-processes/${ORDER}.`).waitFor();
+    assert.match((await textsIn(zip))["practice/progress.json"], /"state": "passed"/);
+    await it.write(it.solution);
+    assert.match(await openZip(page, zip), /solved answers were kept/);
+    await it.shows(it.solution, "✓ solved");
+    await press(boxOf(page), "Take the zip's answers");
+    await it.shows("spoiled", "edited since it passed");
+  });
+
+  await step("replacing the text during a check drops the verdict", async (newBrowser) => {
+    const { page } = await newBrowser();
+    const it = exercise(page, ORDER);
+    await it.solve();
+    await it.press("Start again");
+    await it.write(it.solution);
+    await it.card.evaluate(async (card) => {
+      const { Reader } = await import(
+        document.querySelector('script[src*="exercises/start.js"]').src.replace("start", "referee")
+      );
+      const { verdict } = Reader.prototype;
+      Reader.prototype.verdict = async function (files) {
+        [...card.querySelectorAll("button")].find((one) => one.innerText === "Start again").click();
+        globalThis.lastVerdict = verdict.call(this, files);
+        return globalThis.lastVerdict;
+      };
+    });
+    await it.press("Check");
+    await page.waitForFunction(() => globalThis.lastVerdict);
+    const said = [".ex-mark", ".ex-outcome"].map((part) => it.card.locator(part).innerText());
+    assert.deepEqual(await Promise.all(said), ["started", ""]);
+  });
+
   await step("Start again keeps the mark of a shown solution", async (newBrowser) => {
     const it = exercise((await newBrowser()).page, ORDER);
     await it.card.locator("details.solution > summary").click();
@@ -120,7 +157,7 @@ export async function checkBackup(tools) {
     const [order, reads] = [exercise(page, ORDER), exercise(page, READS)];
     for (const it of [order, reads]) await it.solve();
     const litter = { "__MACOSX/practice/log/one/code/._a.cpp": "\0", "practice/a/b/raft.cpp": "" };
-    const message = await openZip(page, zipOf({ [pathOf(ORDER)]: "hers", ...litter }));
+    const message = await openZip(page, await zipOf({ [pathOf(ORDER)]: "hers", ...litter }));
     assert.match(
       message,
       /^Imported 1 exercise .*left out: a\/b.*were kept.*order.*lacks.*they-read/s,
@@ -136,7 +173,7 @@ export async function checkBackup(tools) {
     await press(boxOf(page), "Take the zip's answers");
     await press(boxOf(page), "Start those exercises again");
     await order.shows("hers", "started");
-    const files = textsIn(await saveZip(page));
+    const files = await textsIn(await saveZip(page));
     assert.deepEqual([files[pathOf(ORDER)], files[pathOf(READS)]], ["hers", undefined]);
     assert.doesNotMatch(files["practice/progress.json"], /"state": "passed"/);
     for (const it of [order, reads]) {
@@ -163,12 +200,12 @@ export async function checkBackup(tools) {
     await it.write(typed);
     const before = await storageOf(page);
     const win = { "practice/.browser/break-it/1.json": '{"format": 1, "level": 1}' };
-    const message = await openZip(page, zipOf({ [pathOf(ORDER)]: it.solution, ...win }));
+    const message = await openZip(page, await zipOf({ [pathOf(ORDER)]: it.solution, ...win }));
     assert.match(message, /full or unavailable; nothing was changed/);
     assert.deepEqual(Object.keys(await storageOf(page)).sort(), Object.keys(before).sort());
     await it.press("Check");
     await it.shows(typed, "started");
-    const { "practice/progress.json": _, ...files } = textsIn(await saveZip(page));
+    const { "practice/progress.json": _, ...files } = await textsIn(await saveZip(page));
     assert.deepEqual(files, { [pathOf(ORDER)]: typed });
   });
 
@@ -185,7 +222,7 @@ export async function checkBackup(tools) {
     await page.locator(".theme-toggle:visible").first().click();
     await exercise(page, ORDER).write("mine");
     await page.getByText("This browser cannot store your text").waitFor();
-    assert.equal(textsIn(await saveZip(page))[pathOf(ORDER)], "mine");
+    assert.equal((await textsIn(await saveZip(page)))[pathOf(ORDER)], "mine");
   });
 }
 
@@ -201,8 +238,8 @@ export async function checkBackupOfCode(tools) {
     const { files, state } = entries[`three-processes/${ORDER}`];
     assert.equal(state, "passed");
     await exercise(page, ORDER).shows(files["answer.txt"], "✓ solved");
-    const texts = textsIn(await saveZip(page));
-    const { "practice/progress.json": marks, ...answers } = textsIn(fileOf(`${OLD}.zip`));
+    const texts = await textsIn(await saveZip(page));
+    const { "practice/progress.json": marks, ...answers } = await textsIn(fileOf(`${OLD}.zip`));
     assert.deepEqual(JSON.parse(texts["practice/progress.json"]), JSON.parse(marks));
     for (const [path, text] of Object.entries(answers)) assert.equal(texts[path], text, path);
   }
@@ -244,12 +281,33 @@ export async function checkBackupOfCode(tools) {
     await exercise(other, READS).shows(earlier["answer.txt"], "started");
   });
 
+  await step("an opened zip shows its answers and hints without a reload", async (newBrowser) => {
+    const { page } = await newBrowser(FILL_PAGE);
+    const it = hands(page, FILL_ID);
+    const [[path, starter]] = Object.entries(await it.starter());
+    const files = {
+      [`practice/${FILL}/${path}`]: `${starter}// mine\n`,
+      "practice/progress.json": JSON.stringify({ exercises: { [FILL]: { hints: 1 } } }),
+    };
+    await openZip(page, await zipOf(files));
+    assert.equal(await it.part(".ex-offer button").innerText(), "Continue here");
+    assert.equal(await it.part("details.hint:visible").count(), 2);
+  });
+
+  await step("an opened zip shows the marks of its repairs", async (newBrowser) => {
+    const { page } = await newBrowser("chapters/elections.html");
+    const part = JSON.stringify({ format: 1, name: "elections/fixed-timeout" });
+    const zip = await zipOf({ "practice/.browser/repaired/elections-0.json": part });
+    assert.equal(await openZip(page, zip), "Imported 1 mark for a repair from work.zip.");
+    assert.equal(await page.locator("#repair-fixed-timeout .ex-mark").textContent(), "✓ solved");
+  });
+
   await step("the zip says whether the page has compiled exactly its text", async (newBrowser) => {
     const { page } = await newBrowser(FILL_PAGE);
     const it = hands(page, FILL_ID, COMPILER_TIMEOUT_MS);
     const [[path, starter]] = Object.entries(await it.starter());
     const isRecorded = async () => {
-      const files = textsIn(await saveZip(page));
+      const files = await textsIn(await saveZip(page));
       const { compiled = [] } = JSON.parse(files["practice/progress.json"]).exercises[FILL];
       return compiled.includes(checksumOfCode({ [path]: files[`practice/${FILL}/${path}`] }));
     };

@@ -145,6 +145,13 @@ async function goesWrong({ check }, { page, it, complaints }) {
     );
   });
 
+  await check("compiler: a part of C++23 that the library lacks is explained", async () => {
+    await it.write(withBody(`std::ranges::fold_left_first(ids_, std::plus{}); ${BODY}`));
+    await it.check();
+    const lines = await it.lines();
+    return unless(lines.includes("lacks std::ranges::fold_left_first."), `its lines are ${lines}`);
+  });
+
   for (const [name, body, words] of [
     [
       "a loop without end is ended, in one clear line",

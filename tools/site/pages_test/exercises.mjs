@@ -385,7 +385,7 @@ async function fullStorage(open) {
   await it.article.getByRole("button", { name: "Open a file" }).click();
   await (await chooser).setFiles({ name: "a.txt", mimeType: "", buffer: Buffer.from("a") });
   await it.article.getByText("Opened a.txt").waitFor();
-  const notice = await it.article.locator(".ex-notice").innerText();
+  const notice = await it.article.locator("raft-exercise .ex-notice").innerText();
   await close();
   return wrong(complaints, unless(notice.includes("cannot store"), "there is no warning"));
 }

@@ -15,6 +15,8 @@ const inClone = (path) => fileURLToPath(new URL(`../../../${path}`, import.meta.
 const SHEET = inClone("docs/teaching/store-sheet.toml");
 const LOCK = "locks/the-former-holder";
 
+const PREDICT = "majorities/bars-and-blanks";
+
 const hintsOf = ({ box }) => box.locator("details.hint").count();
 
 /** Presses a button of the seed's notice, and returns the exercise on the reloaded page. */
@@ -56,6 +58,33 @@ async function followsLatestLink({ page, context }, { root }) {
   await (await opened(page, root, LOCK, "?seed=x")).sees(".brief", "printer_2028");
   await opened(page, root, READ, "?seed=0");
   await (await opened(page, root, LOCK)).sees(".brief", "printer/7a");
+}
+
+async function staysLeft({ page }, { root }) {
+  await opened(page, root, READ, "?seed=2027");
+  await opened(page, root, LOCK);
+  await press(page, LOCK, "Leave this seed");
+  for (const comeBack of [() => page.goBack(), () => page.reload()]) {
+    await comeBack();
+    await (await exerciseOn(page, READ)).sees(".ex-seed", "has not stored the seed");
+  }
+  await (await opened(page, root, LOCK)).sees(".brief", "printer/7a");
+}
+
+async function labelsPractice({ page }, { root, axe, sideways }) {
+  const notices = () => page.locator(".ex-seed:not(:empty)").count();
+  await opened(page, root, PREDICT);
+  equal(await notices(), 0);
+  await opened(page, root, READ, "?seed=2027");
+  const reader = await opened(page, root, PREDICT);
+  await reader.sees(".ex-seed", new RegExp(`only practice.*2027.*${PREDICT}.*handout`));
+  equal(await page.locator("#exercise-the-middle-of-the-row .ex-seed").count(), 0);
+  equal((await sideways(page)) || (await axe(page, "#exercise-bars-and-blanks")), "");
+  await reader.answer.fill(fileOf(PREDICT, "solution.txt"));
+  await reader.answer.press("Control+Enter");
+  await reader.sees(".ex-outcome", "passes, but this is only practice");
+  await press(page, PREDICT, "Leave this seed");
+  equal(await notices(), 0);
 }
 
 async function limitsHints({ page }, { root }) {
@@ -144,6 +173,8 @@ export async function checkSeeds(tools) {
   for (const [name, body, options] of [
     ["replacing or leaving a seed deletes no answer", keepsAnswersApart, PHONE],
     ["an older tab offers the seed of the latest link, and does not replace it", followsLatestLink],
+    ["going back to the course's link does not store a seed that was left", staysLeft],
+    ["an exercise that the page cannot seed says that it is only practice", labelsPractice, PHONE],
     ["a link sets the number of hints for every exercise", limitsHints],
     ["an exercise warns if the browser cannot store the seed", warnsWithoutStorage],
     ["one link, the sidebar and the search lead to full marks for the sheet", solvesTheSheet],

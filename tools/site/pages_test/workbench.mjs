@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { strFromU8, unzipSync } from "fflate";
+import { unzip } from "../play/js/exercises/zip.js";
 import { axe } from "./axe.mjs";
 import { arrives } from "./code_hands.mjs";
 import { drive, resize } from "./driver.mjs";
@@ -155,10 +155,10 @@ await asReader("a second tab says what happened, and discards nothing", async (p
 
 for (const place of ["the browser", "a zip"])
   await asReader(`what release 25c5b3bd saved in ${place} opens unchanged`, async (page) => {
-    const files = unzipSync(readFileSync(OLD_ZIP));
-    const old = JSON.parse(strFromU8(files["practice/progress.json"]));
+    const files = await unzip("old.zip", new Uint8Array(readFileSync(OLD_ZIP)), () => true);
+    const old = JSON.parse(files["practice/progress.json"]);
     for (const [id, entry] of Object.entries(old.exercises))
-      entry.files = { "raft.cpp": strFromU8(files[`practice/${id}/raft.cpp`]) };
+      entry.files = { "raft.cpp": files[`practice/${id}/raft.cpp`] };
     await open(page, "store");
     if (place === "a zip") {
       page.on("filechooser", (chooser) => chooser.setFiles(fileURLToPath(OLD_ZIP)));

@@ -122,10 +122,11 @@
     location.reload();
   }
 
-  // Reloading an old tab, or going back to it, must not replace the seed of a newer link.
+  // Reloading an old tab, or going back to it, must neither replace the seed of a newer link nor
+  // restore a seed that the reader has left.
   const linked = courseIn(location.search);
-  const isReturn = performance.getEntriesByType("navigation")[0]?.type !== "navigate";
-  if (linked && !(isReturn && storedCourse())) storeCourse(linked);
+  const arrival = performance.getEntriesByType("navigation")[0]?.type;
+  if (linked && !["reload", "back_forward"].includes(arrival)) storeCourse(linked);
   const course = {
     shown: linked ?? storedCourse(),
     stored: storedCourse,

@@ -4,7 +4,8 @@
 import { _ } from "../../../../drawing/language.js";
 import { squeezed } from "../../../../judge/merge.js";
 import { make } from "../dom.js";
-import { passedWith } from "./entries.js";
+import { checksumOf, joinedChecksums } from "./checksums.js";
+import { isEdited, passedWith } from "./entries.js";
 import { askFirst, oneByOne } from "./folds.js";
 import { CAME, Marks, WORDS } from "./marks.js";
 import { same } from "./texts.js";
@@ -72,6 +73,10 @@ export class Card {
 
   tried(passed, files) {
     this.marks.tried(passed, files);
+    // The stored answer may still have the paths and includes from before the book moved a file.
+    const { entry } = this.marks;
+    if (passed && isEdited(entry) && entry.files && same(files, this.files))
+      this.marks.note({ passed: joinedChecksums(entry.passed, checksumOf(entry.files)) });
     this.show();
   }
 
@@ -92,18 +97,20 @@ export class Card {
   }
 
   show() {
-    this.mark.dataset.state = this.marks.entry.state; // for static/guide/write_it.js
-    this.mark.textContent = WORDS[this.marks.entry.state] ?? "";
+    const { entry } = this.marks;
+    const isOutdated = entry.state === "passed" && isEdited(entry) && isEdited(entry, this.files);
+    this.mark.dataset.state = entry.state; // for static/guide/write_it.js
+    this.mark.textContent = WORDS[isOutdated ? "edited" : entry.state] ?? "";
   }
 
   #folds() {
-    oneByOne(
-      [...this.article.querySelectorAll("details.hint")],
-      this.marks.entry.hints,
-      (number) => {
-        this.marks.note({ hints: Math.max(number, this.marks.entry.hints) });
-      },
-    );
+    const hints = [...this.article.querySelectorAll("details.hint")];
+    oneByOne(hints, this.marks.entry.hints, (number) => {
+      this.marks.note({ hints: Math.max(number, this.marks.entry.hints) });
+    });
+    addEventListener(CAME, () => {
+      for (const hint of hints.slice(0, this.marks.entry.hints + 1)) hint.hidden = false;
+    });
     const seen = () => ["passed", "shown"].includes(this.marks.entry.state);
     askFirst(
       this.article.querySelector("details.solution"),

@@ -32,8 +32,19 @@ export function plainMarks(...entries) {
   };
 }
 
-/** Whether `files` have passed, or had the mark "passed" when they were replaced. */
+/** Whether the entry lists `files` among the texts that have passed. */
 export const hasPassed = ({ passed }, files) => joinedChecksums(passed).includes(checksumOf(files));
+
+const listsPassed = (entry) => joinedChecksums(entry?.passed).length > 0;
+
+/**
+ * Whether the exercise has passed with another text than `files`. An entry of an earlier release
+ * may list no texts, and then its text is assumed to be the one that passed.
+ */
+export const isEdited = (entry, files = entry?.files) =>
+  listsPassed(entry) && !(files && hasPassed(entry, files));
+
+const isSolved = (entry) => entry.state === "passed" && !isEdited(entry);
 
 /** The entry's state once `files` have replaced its text. Without `files`, the starter has. */
 export function stateWith(entry, files) {
@@ -41,17 +52,17 @@ export function stateWith(entry, files) {
   return files && hasPassed(entry, files) ? "passed" : "started";
 }
 
-/** The entry's list `passed` once these texts, which had the entry's mark, are replaced. */
-export const passedWith = ({ state, passed }, replaced) =>
-  state === "passed" && replaced.length
-    ? joinedChecksums(passed, replaced.map(checksumOf))
-    : passed;
+/** The entry's list `passed`. A solved entry without a list gets one with the entry's `texts`. */
+export const passedWith = (entry, texts = entry.files ? [entry.files] : []) =>
+  entry.state === "passed" && texts.length && !listsPassed(entry)
+    ? joinedChecksums(texts.map(checksumOf))
+    : entry.passed;
 
 /** The entry after "Start again". */
 export const setAside = (entry) => ({
   ...entry,
   state: stateWith(entry),
-  passed: passedWith(entry, [entry.files]),
+  passed: passedWith(entry),
   files: undefined,
   base: undefined,
   others: [...othersOf(entry), entry.files],
@@ -59,7 +70,7 @@ export const setAside = (entry) => ({
 
 /** Whether `joined` keeps the local text although the imported entry has another one. */
 export const keepsSolved = (local, imported) =>
-  differ(local, imported) && local.state === "passed" && imported.state !== "passed";
+  differ(local, imported) && isSolved(local) && !isSolved(imported);
 
 /**
  * Merges an imported entry into the local one. The imported text replaces the local text, unless
@@ -75,6 +86,9 @@ export function joined(local, imported) {
   const state = isOtherText && other.state === "passed" ? "started" : other.state;
   const replaced = differ(kept, other) ? [other.files] : [];
   const marks = plainMarks(kept, { ...other, state, passed: passedWith(other, replaced) });
+  // Once there is a list, a solved text that is missing from the list would count as edited.
+  if (marks.passed)
+    marks.passed = joinedChecksums(passedWith(kept), passedWith(other), marks.passed);
   const others = [...othersOf(imported), ...othersOf(local), ...replaced].filter(
     (one, at, all) =>
       !(files && areEqual(one, files)) && all.findLastIndex((each) => areEqual(each, one)) === at,

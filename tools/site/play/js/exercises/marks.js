@@ -19,7 +19,12 @@ export const CAME = "raft-work";
 export const isOfMarks = ({ key }) => key === KEY;
 
 /** What a mark says; the words of ./book list. */
-export const WORDS = { started: _("started"), passed: _("✓ solved"), shown: _("solution shown") };
+export const WORDS = {
+  started: _("started"),
+  passed: _("✓ solved"),
+  edited: _("edited since it passed"),
+  shown: _("solution shown"),
+};
 
 export class Marks {
   constructor(id, storage = storageOf(globalThis)) {

@@ -5,6 +5,7 @@ import { _, joinSentences } from "../../../../drawing/language.js";
 import { BuildStatus } from "../build_status.js";
 import { button, make } from "../dom.js";
 import { manifest, need } from "../products.js";
+import { CAME } from "./marks.js";
 import { inTheTerminal } from "./texts.js";
 
 export class Offer {
@@ -12,9 +13,9 @@ export class Offer {
   constructor(place, card, accepted) {
     Object.assign(this, { place, card, accepted });
     this.words = make("span", { class: "ex-small", role: "status" });
-    this.take = button(card.begun ? _("Continue here") : _("Solve it here"), () => this.#taken(), {
-      class: "ex-main",
-    });
+    const label = () => (card.begun ? _("Continue here") : _("Solve it here"));
+    this.take = button(label(), () => this.#taken(), { class: "ex-main" });
+    addEventListener(CAME, () => this.take.replaceChildren(label()));
     this.box = make("div", { class: "ex-offer" }, this.take, this.words);
     place.append(this.box);
     for (const event of ["online", "offline"]) addEventListener(event, () => this.#showCost());

@@ -13,6 +13,7 @@ import { chosen, download } from "../save.js";
 import { stateWith } from "./entries.js";
 import { CAME, isOfMarks } from "./marks.js";
 import { Report } from "./report.js";
+import { isPractice } from "./seed.js";
 import { isCode, prepare } from "./supplies.js";
 import { withNewIncludes } from "./migration.js";
 import { inTheTerminal, same, textOf } from "./texts.js";
@@ -128,7 +129,7 @@ export class Panel {
   cancel() {
     if (!this.current) return;
     this.preparing = this.next = undefined;
-    this.referee.cancel();
+    this.referee.cancel?.();
     this.#idle();
     this.report.show(_("Stopped."));
   }
@@ -213,6 +214,10 @@ export class Panel {
   }
 
   #success(files) {
+    if (isPractice(this.exercise))
+      return _(
+        "Your answer passes, but this is only practice: your course's version is in your teacher's handout.",
+      );
     if (this.card.marks.entry.state !== "shown")
       return _("Solved: {title}", { title: translated(this.exercise.title) });
     if (this.card.isSolution(files)) return _("The book's solution passes.");
@@ -250,8 +255,11 @@ export class Panel {
   /** What is kept in the browser, in the editor. */
   #show() {
     this.card.seen = this.card.files;
-    // The last verdict was about another text.
-    if (!this.current && !same(this.card.seen, this.editor.files)) this.report.show("");
+    // The last verdict, and a check that is running or waiting, are about another text.
+    if (!same(this.card.seen, this.editor.files)) {
+      if (this.checking || this.next) this.cancel();
+      if (!this.current) this.report.show("");
+    }
     this.editor.put(this.card.seen);
     this.editor.mark([]);
     this.lead.hidden = true;

@@ -2,6 +2,7 @@
 // said.
 
 import { _, ngettext, translated, withRemark } from "../../../../drawing/language.js";
+import { aboutLibrary } from "../compiler/library.js";
 import { button, make } from "../dom.js";
 
 const GREEN = /^✓/;
@@ -78,6 +79,7 @@ export class Report {
     this.why.replaceChildren();
     const { from, to, count } = fold ?? { from: 0, to: 0 };
     const open = [...lines.slice(0, from), ...lines.slice(to), ...unnamed(diagnostics, lines)];
+    open.push(...aboutLibrary(diagnostics));
     this.lines.hidden = open.length === 0;
     this.lines.replaceChildren(...this.#coloured(open));
     Object.assign(this.fold, { hidden: !fold, open: false });

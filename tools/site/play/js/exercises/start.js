@@ -57,7 +57,7 @@ class RaftExercise extends HTMLElement {
       );
     if (exercise.kind === "step") return this.#openStep(exercise);
     const article = this.closest("article.exercise");
-    const card = new Card(article, exercise.task ? withSeed(exercise, article) : exercise);
+    const card = new Card(article, withSeed(exercise, article));
     if (exercise.task) scriptPanel(this, card);
     else if (exercise.kind in REFEREES)
       new Panel(this, card, REFEREES[exercise.kind](exercise), TextEditor);

@@ -1,19 +1,27 @@
 // Reads all of the reader's work from the browser, and adds the work of a zip to it. Each change is
 // stored completely or not at all. work.js describes `work`.
+// tests/exercises/stored_work.test.mjs fails if the site stores work that this module omits.
 
 import { _ } from "../../../../drawing/language.js";
 import { allWins, itemsOfWins } from "../broken/wins.js";
 import { allEdits, forgetUnsaved, itemsOfEdits } from "../listings/edits.js";
+import { allRepaired, itemsOfRepaired } from "../listings/repair_marks.js";
 import { differ, joined, keepsSolved, setAside } from "./entries.js";
 import { keepAllOrNothing, kept } from "./marks.js";
 import { isKnown } from "./work.js";
 
-export const storedWork = () => ({ entries: kept(), edits: allEdits(), wins: allWins() });
+export const storedWork = () => ({
+  entries: kept(),
+  edits: allEdits(),
+  repaired: allRepaired(),
+  wins: allWins(),
+});
 
 const byKey = (keys, valueOf) => Object.fromEntries(keys.map((key) => [key, valueOf(key)]));
 
-function store({ entries = {}, edits = {}, wins = [] }) {
-  if (!keepAllOrNothing(entries, [...itemsOfEdits(edits), ...itemsOfWins(wins)]))
+function store({ entries = {}, edits = {}, repaired = [], wins = [] }) {
+  const items = [...itemsOfEdits(edits), ...itemsOfRepaired(repaired), ...itemsOfWins(wins)];
+  if (!keepAllOrNothing(entries, items))
     throw new Error(_("This browser's local storage is full or unavailable"));
   forgetUnsaved(Object.keys(edits));
 }
@@ -40,14 +48,10 @@ export function addWork(work, known) {
     names.filter((name) => !edited.includes(name)),
     (name) => work.edits[name],
   );
-  store({
-    entries: byKey(ids, (id) => joined(mine[id] ?? {}, theirs[id])),
-    edits,
-    wins: work.wins,
-  });
+  store({ ...work, entries: byKey(ids, (id) => joined(mine[id] ?? {}, theirs[id])), edits });
   const solved = ids.filter((id) => keepsSolved(mine[id], theirs[id]));
   return {
-    added: { entries: byKey(ids, (id) => theirs[id]), edits, wins: work.wins },
+    added: { ...work, entries: byKey(ids, (id) => theirs[id]), edits },
     unknown: Object.keys(theirs).filter((id) => !ids.includes(id) && theirs[id].files),
     replaced: ids.filter((id) => differ(mine[id], theirs[id]) && !solved.includes(id)),
     solved,

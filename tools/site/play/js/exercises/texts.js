@@ -2,7 +2,7 @@
 
 import { _ } from "../../../../drawing/language.js";
 
-export const LARGEST = 1_000_000; // bytes; the same limit as in ./book grade
+const LARGEST = 1_000_000; // bytes; the same limit as in ./book grade
 
 /** Decodes a file's bytes and normalizes its line endings. Throws if it is not valid text. */
 export function textOf(name, bytes) {

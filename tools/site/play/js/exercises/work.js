@@ -2,7 +2,8 @@
 // ./book import and ./book grade --submissions therefore accept what a page saves, and a page
 // accepts what ./book export writes. docs/contributing/exercise-files.rst describes the files.
 //
-// `work` is {entries, edits, wins}: see marks.js, ../listings/edits.js and ../broken/wins.js.
+// `work` is {entries, edits, repaired, wins}: see marks.js, ../listings/edits.js,
+// ../listings/repair_marks.js and ../broken/wins.js.
 
 import { _ } from "../../../../drawing/language.js";
 import { isEdit } from "../listings/edits.js";
@@ -16,7 +17,7 @@ const FORMAT = 1; // of the files in that folder
 const ANSWER =
   /^(?:.*?\/)??((?:seed-\d+\/)?[\w-]+\/[\w-]+)\/(answer\.(?:txt|cpp)|raft\.cpp|code\/[^\\]+\.[ch]pp)$/;
 const PART =
-  /(?:^|\/)\.browser\/(?:restore\/((?:seed-\d+\/)?[\w-]+\/[\w-]+)|(edits|break-it))\/[^/]+\.json$/;
+  /(?:^|\/)\.browser\/(?:restore\/((?:seed-\d+\/)?[\w-]+\/[\w-]+)|(edits|repaired|break-it))\/[^/]+\.json$/;
 const PROGRESS = /(^|\/)progress\.json$/;
 const OF_MACOS = /(^|\/)(__MACOSX\/|\._)/;
 
@@ -28,7 +29,7 @@ export const isWork = (path) =>
 
 const json = (value) => `${JSON.stringify(value, null, 1)}\n`;
 
-export function filesOf({ entries, edits, wins }) {
+export function filesOf({ entries, edits, repaired, wins }) {
   const marks = {};
   const files = {};
   const addPart = (name, part) => {
@@ -44,15 +45,17 @@ export function filesOf({ entries, edits, wins }) {
     });
   }
   // An edit's name has characters that Windows forbids in a path.
+  const stemOf = (name) => `${name.split("/")[0]}-${crc32(name)}`;
   for (const [name, edit] of Object.entries(edits))
-    addPart(`edits/${name.split("/")[0]}-${crc32(name)}`, { name, edit });
+    addPart(`edits/${stemOf(name)}`, { name, edit });
+  for (const name of repaired) addPart(`repaired/${stemOf(name)}`, { name });
   for (const level of wins) addPart(`break-it/${level}`, { level });
   return { ...files, [MARKS]: json({ exercises: marks }) };
 }
 
 /** Returns the work in files that `isWork` accepts. Throws a readable error for an invalid file. */
 export function workOf(files) {
-  const work = { entries: {}, edits: {}, wins: [] };
+  const work = { entries: {}, edits: {}, repaired: [], wins: [] };
   const entryOf = (id) => (work.entries[id] ??= plainMarks());
   for (const path of Object.keys(files).sort()) {
     const text = files[path];
@@ -74,6 +77,7 @@ function readPart(path, text, work, entryOf) {
   const { files, name, edit, level } = part?.format === FORMAT ? part : {};
   if (id && isAnswer(files)) (entryOf(id).others ??= []).push(files);
   else if (kind === "edits" && typeof name === "string" && isEdit(edit)) work.edits[name] = edit;
+  else if (kind === "repaired" && typeof name === "string") work.repaired.push(name);
   else if (kind === "break-it" && Number.isInteger(level)) work.wins.push(level);
   else throw new Error(_("{path} is damaged, or needs a newer copy of the book", { path }));
 }

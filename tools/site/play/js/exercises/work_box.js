@@ -4,7 +4,7 @@ import { _, joinSentences, listed, ngettext } from "../../../../drawing/language
 import { button, make } from "../dom.js";
 import { need, stateOf } from "../products.js";
 import { chosen, download } from "../save.js";
-import { othersOf } from "./entries.js";
+import { isEdited, othersOf } from "./entries.js";
 import { CAME } from "./marks.js";
 import { addWork, startAgain, storedWork, takeAnswers, takeEdits } from "./stored_work.js";
 import { filesOf, isKnown, isWork, workOf } from "./work.js";
@@ -53,7 +53,7 @@ export class WorkBox extends HTMLElement {
 }
 
 /** Counts the parts of `work` in words, or returns "" if the reader has written nothing. */
-function contentsOf({ entries, edits, wins }) {
+function contentsOf({ entries, edits, repaired, wins }) {
   const answers = Object.values(entries).filter((entry) => entry?.files).length;
   const others = Object.values(entries).flatMap(othersOf).length;
   const files = Object.keys(edits).length;
@@ -61,6 +61,8 @@ function contentsOf({ entries, edits, wins }) {
     answers && ngettext("{count} exercise", "{count} exercises", answers),
     others && ngettext("{count} text to restore", "{count} texts to restore", others),
     files && ngettext("{count} repair or edited file", "{count} repairs or edited files", files),
+    repaired.length &&
+      ngettext("{count} mark for a repair", "{count} marks for repairs", repaired.length),
     wins.length && ngettext("{count} win in Break it", "{count} wins in Break it", wins.length),
   ]);
 }
@@ -70,16 +72,26 @@ async function save(onProgress) {
   const contents = contentsOf(work);
   if (!contents) return [note(_("You have written nothing in this browser yet."))];
   const { zip } = await zipper(onProgress);
-  download(NAME, zip(filesOf(work)), "application/zip");
+  download(NAME, await zip(filesOf(work)), "application/zip");
   const blanks = { contents, name: NAME };
-  return [note(_("{contents} saved. In the terminal: ./book import {name}", blanks))];
+  const edited = Object.keys(work.entries).filter((id) => isEdited(work.entries[id]));
+  return [
+    note(_("{contents} saved. In the terminal: ./book import {name}", blanks)),
+    edited.length && make("div", { class: "ex-notice" }, make("span", {}, warningOf(edited))),
+  ];
 }
+
+const warningOf = (ids) =>
+  _(
+    "These answers have been edited since they passed: {ids}. Before you submit the zip, check them and save it again.",
+    { ids: listed(ids) },
+  );
 
 async function open(onProgress) {
   const { name, bytes } = await chosen(".zip,application/zip");
   const { unzip } = await zipper(onProgress);
   const known = await (await fetch(new URL("ids.json", import.meta.url))).json();
-  const work = workOf(unzip(name, bytes, isWork));
+  const work = workOf(await unzip(name, bytes, isWork));
   if (
     !Object.keys(work.entries).some((id) => isKnown(id, known)) &&
     !contentsOf({ ...work, entries: {} })

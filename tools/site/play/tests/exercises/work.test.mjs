@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 import { checksumOf, checksumOfCode, joinedChecksums } from "../../js/exercises/checksums.js";
-import { joined, stateWith } from "../../js/exercises/entries.js";
+import { isEdited, joined, setAside, stateWith } from "../../js/exercises/entries.js";
 import { textOf } from "../../js/exercises/texts.js";
 import { filesOf, isWork, workOf } from "../../js/exercises/work.js";
 import { unzip, zip } from "../../js/exercises/zip.js";
@@ -11,10 +11,10 @@ const STARTED = { state: "started", hints: 1, tries: 2 };
 const local = { ...STARTED, files: { "answer.txt": "mine\n" } };
 const imported = { ...STARTED, state: "passed", hints: 0, files: { "answer.txt": "theirs\n" } };
 
-const NOTHING = { entries: {}, edits: {}, wins: [] };
-const reopened = (work) => workOf(unzip("x.zip", zip(filesOf(work)), isWork));
+const NOTHING = { entries: {}, edits: {}, repaired: [], wins: [] };
+const reopened = async (work) => workOf(await unzip("x.zip", await zip(filesOf(work)), isWork));
 
-test("what is saved in one browser is opened in another", () => {
+test("what is saved in one browser is opened in another", async () => {
   const others = Array.from({ length: 12 }, (_, at) => ({ "answer.txt": `text ${at}` }));
   const work = {
     entries: {
@@ -28,9 +28,10 @@ test("what is saved in one browser is opened in another", () => {
       "log/attempt:keep-matching/code/raft/log.cpp": { format: 1, base: -7, text: "// 修复\n" },
       "log/Log/Kinds.Appends/0#2/code/raft/log.cpp": { format: 1, base: 8, text: "" },
     },
+    repaired: ["log/keep-matching"],
     wins: [1, 8],
   };
-  assert.deepEqual(reopened(work), work);
+  assert.deepEqual(await reopened(work), work);
   const paths = Object.keys(filesOf(work));
   for (const path of paths) assert.match(path, /^[\w./-]+$/);
   assert.deepEqual(
@@ -113,22 +114,61 @@ test("after merging, only a text that has passed has the mark", () => {
   assert.equal(stateWith(joined(imported, local), local.files), "started");
 });
 
-test("a file that is not a zip, is truncated or is not text gets a readable error", () => {
-  const whole = zip({ "log/one/answer.txt": "mine ".repeat(400) });
+const RIGHT = { "answer.txt": "right\n" };
+const SOLVED = { ...STARTED, state: "passed", files: RIGHT, passed: [checksumOf(RIGHT)] };
+const SPOILED = { ...SOLVED, files: { "answer.txt": "spoiled\n" } };
+
+test("an answer counts as edited only if its entry lists other texts as passed", () => {
+  const entries = [SOLVED, SPOILED, setAside(SOLVED), imported, local, null];
+  assert.deepEqual(
+    entries.map((entry) => isEdited(entry)),
+    [false, true, true, false, false, false],
+  );
+});
+
+test("a text that was edited since it passed never replaces a solved text", () => {
+  for (const solved of [SOLVED, imported])
+    for (const both of [joined(solved, SPOILED), joined(SPOILED, solved)]) {
+      assert.deepEqual([both.files, both.state, isEdited(both)], [solved.files, "passed", false]);
+      assert.deepEqual(both.others, [SPOILED.files]);
+      assert.equal(stateWith(both, SPOILED.files), "started");
+    }
+});
+
+test("a text that was edited since it passed does not return as solved", () => {
+  assert.equal(stateWith(setAside(SPOILED), SPOILED.files), "started");
+  assert.equal(stateWith(setAside(imported), imported.files), "passed");
+});
+
+test("a file that is not a zip, is truncated or is not text gets a readable error", async () => {
+  const whole = await zip({ "log/one/answer.txt": "mine ".repeat(400) });
   for (const bytes of [
     new Uint8Array(),
     new TextEncoder().encode("PK but no zip"),
     whole.slice(0, 60),
   ])
-    assert.throws(
-      () => unzip("x.zip", bytes, isWork),
+    await assert.rejects(
+      unzip("x.zip", bytes, isWork),
       /^Error: x.zip is not a zip file, or is incomplete$/,
     );
-  assert.throws(
-    () => unzip("x.zip", zip({ "log/one/answer.txt": "a".repeat(1_000_001) }), isWork),
+  await assert.rejects(
+    unzip("x.zip", await zip({ "log/one/answer.txt": "a".repeat(1_000_001) }), isWork),
     /answer.txt is larger than 1 MB/,
   );
   assert.throws(() => textOf("a.txt", Uint8Array.of(0xff, 0x41)), /a.txt is not text in UTF-8/);
   assert.throws(() => textOf("a.txt", Uint8Array.of(0x41, 0)), /a.txt is not text in UTF-8/);
   assert.equal(textOf("a.txt", new TextEncoder().encode("\uFEFFa\r\nb")), "a\nb");
+});
+
+test("a zip with a flipped bit is rejected, or still has the same texts", async () => {
+  const files = { "log/one/answer.txt": "mine ".repeat(9), "progress.json": "{}" };
+  const whole = await zip(files);
+  const refusal = /^x.zip is (not a zip file|damaged)|is larger than 1 MB$/;
+  for (let bit = 0; bit < 8 * whole.length; bit += 1) {
+    const flipped = whole.with(bit >> 3, whole[bit >> 3] ^ (1 << (bit % 8)));
+    await unzip("x.zip", flipped, isWork).then(
+      (texts) => assert.deepEqual(texts, files, `bit ${bit}`),
+      ({ message }) => assert.match(message, refusal, `bit ${bit}`),
+    );
+  }
 });
