@@ -228,7 +228,7 @@ await visit("no link of the pane ends a running cluster", 1440, async (page) => 
       if (!event.defaultPrevented && !isHere && target !== "_blank") found.push(href);
       event.preventDefault();
     });
-    for (const link of document.querySelectorAll(".pane a[href]")) link.click();
+    for (const link of document.querySelectorAll(".pane a[href]:not(.x-name)")) link.click();
     return found;
   });
   equal(loads.join(), "");

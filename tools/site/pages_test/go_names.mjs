@@ -190,6 +190,22 @@ await visit("names are calm, Tab passes them, and data loads on demand", async (
   equal(await page.locator(`${CARD}, .x-name:focus`).count(), 0);
 });
 
+await visit("the mouse opens a card by moving, and not by resting", async ({ page, go }) => {
+  await go(START);
+  const name = await nameAhead(page, ...SAVE[0].slice(0, 2));
+  await page.evaluate(() => document.fonts.ready);
+  await name.evaluate((one) => one.scrollIntoView({ block: "center", behavior: "instant" }));
+  const { x, y } = await name.boundingBox();
+  await page.mouse.move(x + 5, y + 5 - 100);
+  await page.mouse.wheel(0, 100);
+  await page.locator(".x-name:hover").waitFor();
+  await page.waitForTimeout(1500);
+  equal(await page.locator(`${CARD}[aria-label=Save]`).count(), 0);
+  await page.mouse.move(2, 2);
+  await name.hover();
+  await page.locator(`${CARD}[aria-label=Save]`).waitFor();
+});
+
 await visit("a name in a chapter's excerpt opens its card", async ({ page, go }) => {
   await go(DOOR);
   await page.locator(".x-etcd .x-name:text-is('propc'):visible").first().click();

@@ -7,7 +7,7 @@ const POPUP = ".name-popup";
 const DEFINITIONS = /\.names\.js/;
 
 const name = (page, text = "commitTo") =>
-  page.locator(`a.x-name:text-is("${text}"):visible`).first();
+  page.locator(`a[data-name]:text-is("${text}"):visible`).first();
 const code = (page) => page.locator(`${POPUP} pre`).innerText();
 const isFocused = (element) => element.evaluate((one) => one === document.activeElement);
 
@@ -41,7 +41,7 @@ async function overContents({ page, go }) {
 
 async function keyboard({ page, go }) {
   await go(PAGE);
-  const listing = page.locator("pre:has(.x-name:text-is('commitTo')):visible").first();
+  const listing = page.locator("pre:has([data-name]:text-is('commitTo')):visible").first();
   await listing.focus();
   await page.keyboard.press("Tab");
   equal(await page.locator(".x-name:focus").count(), 0);

@@ -18,6 +18,7 @@
   let shown = null; // the name whose definition is open or loading
   let isPinned = false; // whether the pop-up stays when the mouse leaves
   let timer = 0;
+  let pointer = ""; // where the mouse last moved to
 
   function make(tag, properties, ...children) {
     const element = Object.assign(document.createElement(tag), properties);
@@ -134,7 +135,8 @@
   /** Stores the name that the reader leaves in the current entry of the history. */
   function rememberName({ target, ctrlKey, metaKey, shiftKey }) {
     const link = target.closest(".name-popup a");
-    if (!link || !shown || link.target || ctrlKey || metaKey || shiftKey) return;
+    if (!link || !shown || ctrlKey || metaKey || shiftKey) return;
+    if (link.target && link.host === location.host) return; // a link to GitHub opens in the pane
     const scope = shown.closest(PANE) ? PANE : "article";
     const { top } = shown.getBoundingClientRect();
     const name = { scope, index: namesIn(scope).indexOf(shown), top };
@@ -153,11 +155,13 @@
     (name.closest(PANE) ?? window).scrollBy({ top, behavior: "instant" });
   }
 
-  function onHover({ target, pointerType, buttons }) {
+  function onHover({ target, pointerType, buttons, clientX, clientY }) {
     if (pointerType === "touch" || isPinned) return;
     clearTimeout(timer);
     const link = buttons ? null : target.closest(NAME); // a pressed button is selecting text
     if (link === shown || popup.contains(target)) return;
+    // Go is full of names, so one that scrolls under a resting mouse opens no card.
+    if (link?.dataset.go && pointer === `${clientX} ${clientY}`) return;
     timer = setTimeout(() => (link ? show(link, false) : hide()), HOVER_DELAY_MS);
   }
 
@@ -242,6 +246,10 @@
 
   document.addEventListener("pointerdown", allowSelection);
   document.addEventListener("pointerover", onHover);
+  document.addEventListener(
+    "pointermove",
+    (event) => (pointer = `${event.clientX} ${event.clientY}`),
+  );
   document.addEventListener("click", rememberName, { capture: true });
   document.addEventListener("click", onClick);
   document.addEventListener("scroll", onScroll, { capture: true });

@@ -13,7 +13,7 @@ func (n *node) stepWithWaitOption(wait bool) {{
 {FILLER}\tn.mailbox <- "<b>"
 {FILLER}}}
 
-func (n *node) run() {{
+func compareToPath() {{
 {FILLER}}}
 """
 COMMENTARY = "The commentary on a branch may fill half of the pane on a phone. " * 5

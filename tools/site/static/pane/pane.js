@@ -65,7 +65,7 @@
    * its exercise in the tab order. Escape does not close an editor, but returns to `from`.
    */
   function open(view, from = null) {
-    opener = from;
+    if (from || view !== shown) opener = from;
     if (view !== shown) setView(view);
     if (from) reveal(from);
   }
