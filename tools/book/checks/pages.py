@@ -127,9 +127,9 @@ def glance(_: Context) -> Outcome:
 
 
 def pages(_: Context) -> Outcome:
-    """All pages in headless Chromium."""
+    """All pages in headless Chromium. Each test has its own time limit, in driver.mjs."""
     ensure_products()
-    return driven("run.mjs", chromium(), "playwright-core", 2400)
+    return driven("run.mjs", chromium(), "playwright-core", None)
 
 
 def firefox(_: Context) -> Outcome:
@@ -151,7 +151,7 @@ def driven(
     name: str,
     browser: str,
     driver: str,
-    timeout: float,
+    timeout: float | None,
     *which: str,
     site: Path = PAGES,
     has_player: bool = True,

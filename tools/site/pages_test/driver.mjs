@@ -1,6 +1,7 @@
 // Launches the system's Chromium, and runs and counts checks. Each check prints `ok NAME, SECONDS
 // s` or `not ok NAME: why`.
 import { existsSync } from "node:fs";
+import { setTimeout } from "node:timers/promises";
 
 const ARGS = [
   "--headless",
@@ -16,6 +17,7 @@ const UNOPTIMISED = "--js-flags=--liftoff-only"; // the pages' compiler runs onl
 
 // The timeout is generous, because other checks may be compiling at the same time.
 const TIMEOUT_MS = 120000;
+const MAX_CHECK_MINUTES = 10;
 
 export function refuse(words) {
   console.error(words);
@@ -65,7 +67,9 @@ export function checker(wanted, close) {
     const began = performance.now();
     let why;
     try {
-      why = (await body()) || "";
+      const reason = `it did not end within ${MAX_CHECK_MINUTES} minutes`;
+      const overdue = setTimeout(MAX_CHECK_MINUTES * 60000, reason, { ref: false });
+      why = (await Promise.race([body(), overdue])) || "";
     } catch (error) {
       why = String(error.message || error).split("\n")[0];
     }

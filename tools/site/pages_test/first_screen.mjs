@@ -2,7 +2,7 @@
 import { doesNotMatch, equal, ok } from "node:assert/strict";
 import { PHONE, visitor } from "./visitor.mjs";
 
-const LAPTOP = { viewport: { width: 1440, height: 900 } };
+export const LAPTOP = { width: 1440, height: 900 };
 const MIN_PICTURE_PIXELS = 150;
 const TEXTS = ["h1", ".chapter-time", ".chapter-needs", ".chapter-opening ~ p"];
 /** The drawing or code of a figure or a session, without its question, controls and caption. */
@@ -19,7 +19,7 @@ async function firstPicture(page) {
 }
 
 async function invites(page) {
-  const bottom = LAPTOP.viewport.height;
+  const bottom = LAPTOP.height;
   const { y, height } = await firstPicture(page);
   const visible = Math.floor(bottom - y);
   const wanted = Math.min(MIN_PICTURE_PIXELS, height); // a lower picture must be visible in full
@@ -35,12 +35,32 @@ async function invites(page) {
 const setBlocks = (page, open) =>
   page.$$eval(".b-in-etcd", (all, state) => all.forEach((block) => (block.open = state)), open);
 
-/** Leaves what a build without etcd's source has. */
+/** Leaves what a build without etcd's source has, and returns a function that undoes that. */
 const removeEtcdSource = (page) =>
-  page.evaluate(() => {
+  page.evaluateHandle(() => {
+    const parts = [...document.querySelectorAll(".b-etcd, .b-compare")];
+    const parents = [...new Set(parts.map((part) => part.parentNode))];
+    const before = [...parents, ...parts].map((parent) => [parent, [...parent.childNodes]]);
     for (const listing of document.querySelectorAll(".b-etcd")) listing.remove();
     for (const box of document.querySelectorAll(".b-compare")) box.replaceWith(...box.children);
+    return () => {
+      for (const [parent, children] of before)
+        children.forEach((child, at) => {
+          if (parent.childNodes[at] !== child)
+            parent.insertBefore(child, parent.childNodes[at] ?? null);
+        });
+    };
   });
+
+/** Tests a chapter that has just loaded in a laptop's window, and leaves it as it was. */
+export async function invitesInEveryState(page) {
+  await invites(page);
+  await setBlocks(page, false);
+  await invites(page);
+  await setBlocks(page, true);
+  const restore = await removeEtcdSource(page);
+  await invites(page).finally(() => restore.evaluate((undo) => undo()));
+}
 
 /** The chapter on stepWithWaitOption gives a visitor the answer, and lets a learner hide it. */
 async function answersOnAPhone(page) {
@@ -82,20 +102,7 @@ export function checkFrontDoor(tools, edition = "") {
   );
 }
 
-export async function checkFirstScreens(tools, chapters) {
-  const visit = visitor(tools);
-  for (const path of chapters) {
-    const body = async ({ page }) => {
-      await page.goto(tools.root + path);
-      await invites(page);
-      await setBlocks(page, false);
-      await invites(page);
-      await setBlocks(page, true);
-      await removeEtcdSource(page);
-      await invites(page);
-    };
-    await visit(`first screen: ${path}`, body, LAPTOP);
-  }
+export async function checkFirstScreens(tools) {
   await checkFrontDoor(tools);
-  await visit("first screen: a recorded run rests on its last frame", restsOnLastFrame);
+  await visitor(tools)("first screen: a recorded run rests on its last frame", restsOnLastFrame);
 }

@@ -16,7 +16,7 @@ import { checkDisk } from "./disk.mjs";
 import { drive, refuse } from "./driver.mjs";
 import { checkExercises } from "./exercises.mjs";
 import { operated } from "./figures.mjs";
-import { checkFirstScreens, checkFrontDoor } from "./first_screen.mjs";
+import { checkFirstScreens, checkFrontDoor, invitesInEveryState, LAPTOP } from "./first_screen.mjs";
 import { compareFonts } from "./fonts.mjs";
 import { checkFront } from "./front.mjs";
 import { checkFunctions, checkTranslatedFunctions } from "./functions.mjs";
@@ -178,30 +178,33 @@ const pages = {
 };
 if (chapters.length === 0) await check("chapters", () => "the front page links to no chapter");
 
+// All chapters share their styles and their markup without scripts, so three stand for the others.
+const SAMPLE_CHAPTERS = ["life-of-a-put", "elections", "watch"];
+
 async function checkPage(name, path) {
   if (!path) return check(name, () => "there is no such page");
   const states = ["light", "dark", "at 390 px"].map((state) => `${name} ${state}`);
-  if (
-    wanted.length &&
-    ![...states, `${name} plays`, `${name} figures`, `${name} without scripts`].some((state) =>
-      wanted.some((word) => state.includes(word)),
-    )
-  )
+  const others = ["first screen", "plays", "figures", "without scripts"].map((s) => `${name} ${s}`);
+  if (wanted.length && ![...states, ...others].some((s) => wanted.some((word) => s.includes(word))))
     return;
-  const opened = await open(path);
+  const isChapter = chapters.includes(path);
+  const isSample = !isChapter || SAMPLE_CHAPTERS.includes(name);
+  const opened = await open(path, isChapter ? { width: LAPTOP.width } : {});
   const { page, complaints, close } = opened;
+  if (isChapter) await check(others[0], () => invitesInEveryState(page));
   await check(states[0], async () => {
     await oneOfEachWord(page);
     return [...complaints.splice(0), ...(await headings(page)), await axe(page)]
       .filter(Boolean)
       .join("; ");
   });
-  await check(states[1], async () => {
-    await page.evaluate(() => {
-      document.body.dataset.theme = "dark";
+  if (isSample)
+    await check(states[1], async () => {
+      await page.evaluate(() => {
+        document.body.dataset.theme = "dark";
+      });
+      return [...complaints.splice(0), await axe(page, "", COLOURS)].filter(Boolean).join("; ");
     });
-    return [...complaints.splice(0), await axe(page, "", COLOURS)].filter(Boolean).join("; ");
-  });
   if (await page.locator("raft-scene").count())
     await check(`${name} plays`, async () =>
       [...(await enlivened(opened)), ...complaints.splice(0)].join("; "),
@@ -228,7 +231,7 @@ async function checkPage(name, path) {
     return [...complaints.splice(0), why].filter(Boolean).join("; ");
   });
   await close();
-  if (name === "search") return;
+  if (name === "search" || !isSample) return;
   await check(`${name} without scripts`, async () => {
     const plain = await open(path, { javaScriptEnabled: false });
     const text = await plain.page.locator("article[role=main]").innerText();
@@ -434,17 +437,16 @@ later("theme button", async () => {
   return seen.size === 3 ? "" : `only ${[...seen].join(", ")}`;
 });
 
-// Excerpts: in the first chapter that has one with tabs.
+// A short chapter with excerpts of every kind.
+const EXCERPTS = "chapters/handing-over.html";
+
 async function withExcerpt(selector, body) {
-  for (const path of chapters) {
-    const opened = await open(path);
-    await unfold(opened.page);
-    const figure = opened.page.locator(selector).first();
-    const why = (await figure.count()) ? await body(opened.page, figure) : null;
-    await opened.close();
-    if (why !== null) return why;
-  }
-  return `no chapter has ${selector}`;
+  const { page, close } = await open(EXCERPTS);
+  await unfold(page);
+  const figure = page.locator(selector).first();
+  const why = (await figure.count()) ? await body(page, figure) : `${EXCERPTS} has no ${selector}`;
+  await close();
+  return why;
 }
 
 later("excerpt tabs by mouse", () =>
@@ -530,28 +532,21 @@ singles.push(async () => {
 });
 
 later("picture by keyboard", async () => {
-  for (const path of chapters) {
-    const { page, close } = await open(path);
-    const scene = page.locator("raft-scene:not(details *)").first();
-    if (await scene.count()) {
-      await scene.scrollIntoViewIfNeeded();
-      await page.waitForSelector("raft-scene.alive");
-      for (const tab of await scene.getByRole("button", { name: "Message chart" }).all())
-        await tab.click();
-      const first = scene.locator("svg.st:visible .ev:visible").first();
-      await first.focus();
-      await page.keyboard.press("ArrowDown");
-      const at = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
-      const said = await page.locator(".play-now:not(details *)").first().innerText();
-      const steps = await page.locator("details.transcript li").count();
-      await close();
-      if (!at) return "the arrow key leaves the picture";
-      if (at !== said) return "the words below are not the row's";
-      return steps ? "" : "there is no transcript";
-    }
-    await close();
-  }
-  return "no chapter has a picture";
+  const { page, close } = await open("chapters/life-of-a-put.html");
+  const scene = page.locator("raft-scene:not(details *)").first();
+  await scene.scrollIntoViewIfNeeded();
+  await page.waitForSelector("raft-scene.alive");
+  for (const tab of await scene.getByRole("button", { name: "Message chart" }).all())
+    await tab.click();
+  await scene.locator("svg.st:visible .ev:visible").first().focus();
+  await page.keyboard.press("ArrowDown");
+  const at = await page.evaluate(() => document.activeElement.getAttribute("aria-label"));
+  const said = await page.locator(".play-now:not(details *)").first().innerText();
+  const steps = await page.locator("details.transcript li").count();
+  await close();
+  if (!at) return "the arrow key leaves the picture";
+  if (at !== said) return "the words below are not the row's";
+  return steps ? "" : "there is no transcript";
 });
 
 later("nothing moves while loading", async () => {
@@ -598,7 +593,7 @@ const queue = [
   () => checkPrompt({ check, axe, sideways, browser, root }),
   () => checkPromptExercises({ check, axe, sideways, browser, root }),
   () => checkSeeds({ check, axe, sideways, browser, root }),
-  () => checkFirstScreens({ check, browser, root }, chapters),
+  () => checkFirstScreens({ check, browser, root }),
   ...Object.entries(pages).map((page) => () => checkPage(...page)),
   ...singles,
 ];
