@@ -31,10 +31,7 @@ jobs:
           key: compiled-${{ github.sha }}
           restore-keys: compiled-
       - run: .ci/forbid-skips .ci/run
-      - run: >-
-          .ci/forbid-skips ./book test --only prompt-terminal --only prompt-etcdctl
-          --only etcd-stack --only etcd-recovery
-          --only listings --only webkit --only commands
+      - run: .ci/forbid-skips ./book test --only etcd-stack --only etcd-recovery
       - if: always()
         run: df -h .
       - run: echo BOOK_ETCD_SOURCE=required >> "$GITHUB_ENV"
@@ -52,10 +49,22 @@ jobs:
     runs-on: ubuntu-latest
     container: { image: "debian:12", options: --privileged --init }
     timeout-minutes: 180
+    env: { BOOK_REPOSITORY: "${{ github.server_url }}/${{ github.repository }}" }
     strategy:
       fail-fast: false
       matrix:
         include:
+          - name: site
+            checks: >-
+              --only last-build --only book --only compiler --only executed --only listings
+              --only prompt --only exercises-prompt --only prompt-sessions --only prompt-terminal
+              --only prompt-etcdctl --only complete-site --only webkit --only commands
+          - name: pages
+            checks: --only compiler --only pages
+          - name: tools
+            checks: >-
+              --only last-build --only command-tests --only worksheet --only own-run
+              --only exploration
           - name: exercises
             checks: --only exercises --only outputs --only breaks --only grading
           - name: safety
@@ -67,9 +76,14 @@ jobs:
         with: { fetch-depth: 0 }
       - run: git config --global --add safe.directory "$PWD"
       - run: sh tools/toolchain.sh
+      - uses: actions/setup-go@v7
+        with: { go-version: "1.27", cache: false }
       - uses: actions/cache@v6
         with:
-          path: ~/.cache/ccache
+          path: |
+            ~/.cache/ccache
+            ~/.cache/raft-step-by-step/gocache
+            ~/.cache/raft-step-by-step/objects
           key: ${{ matrix.name }}-${{ github.sha }}
           restore-keys: ${{ matrix.name }}-
       - run: .ci/forbid-skips ./book test ${{ matrix.checks }}

@@ -52,6 +52,7 @@ class Depth(Enum):
 
     TEST = "test"  # in every `./book test`
     DEEP = "deep"  # in every `./book test --deep`
+    PUSH = "push"  # in a job on GitHub that runs beside those two; book.yml names the check
     ALL = "all"  # only in `./book test --all`
 
 

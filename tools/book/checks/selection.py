@@ -55,7 +55,8 @@ def for_all(checks: Sequence[Check], shard: str | None = None) -> Selection:
 
 
 def for_quick(checks: Sequence[Check], deep: bool) -> Selection:
-    """`--quick`: stages, exercises, pages and fast linters. With `--deep`: the rest of CI."""
+    """`--quick`: stages, exercises, pages and fast linters. With `--deep`: the rest of CI,
+    including the checks that GitHub runs beside it."""
     if deep:
         names = [c.name for c in checks if not c.quick and c.depth is not Depth.ALL]
     else:

@@ -72,7 +72,7 @@ def of_the_node(stages: list[str]) -> list[Check]:
             exploration.check,
             TREE + WEAVE + ("tools/book/lab/exploration",),
             tools="stages",
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "simulation",

@@ -62,7 +62,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             compiler.check,
             TREE + WEAVE + PAGES_COMPILER,
             after=("book",),  # which copies the files that it writes
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "compiled",
@@ -77,7 +77,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "raftetcd in WebAssembly is small, loses no write, and reports true paths under faults",
             prompt.check,
             (*TREE, *WEAVE, "tools/book/wasm", "tools/site/prompt", "package-lock.json"),
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
             has_tests=True,
         ),
         long_check(
@@ -85,7 +85,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "at the prompt, starters fail as stated, right answers pass, and wrong answers fail",
             check_scripts,
             (*PROMPT_SHELL, *CHECKER, "exercises", "tools/book/exercises"),
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
             after=("prompt",),  # which builds the module
         ),
         long_check(
@@ -93,7 +93,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "the prompt prints what the pages show, in every session that it offers to play",
             prompt_shell.sessions,
             (*PROMPT_SHELL, "chapters", "docs"),
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
             needs=("prompt",),
             has_tests=True,
         ),
@@ -118,7 +118,7 @@ def in_webassembly(exercises: tuple[str, ...]) -> list[Check]:
             "the record of which listings the chapters' tests execute is up to date",
             executed.check,
             (*TREE, *WEAVE, "chapters", "tools/book/listings", "tools/book/wasm"),
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "listings",
@@ -140,6 +140,7 @@ def of_pages() -> list[Check]:
             needs=("compiler",),
             after=("links", "glance"),  # which read the pages that it rebuilds
             has_tests=True,
+            depth=Depth.PUSH,
         ),
         long_check(
             "reading",
@@ -176,7 +177,7 @@ def of_pages() -> list[Check]:
             complete_site.check,
             (*BOOK, "locale", "book"),
             needs=("book", "compiler"),
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "published",

@@ -50,7 +50,7 @@ def of_tools(exercises: tuple[str, ...]) -> list[Check]:
             tools="tool-tests",
             after=(LAST_BUILD,),
             has_tests=True,
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "installed",
@@ -96,7 +96,7 @@ def of_tools(exercises: tuple[str, ...]) -> list[Check]:
             BOOK + ("book",),
             tools="grading",
             has_tests=True,
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "project-class",
@@ -138,7 +138,7 @@ def of_own_clusters() -> list[Check]:
             "./book own run keeps a key at COMMIT, and reports stubs and violated invariants",
             own_run.one_stage,
             inputs,
-            depth=Depth.DEEP,
+            depth=Depth.PUSH,
         ),
         long_check(
             "own-run-stages",

@@ -70,9 +70,11 @@ def test_what_every_ci_run_proves():
     first, second = set(test.reasons), set(deep.reasons)
     assert {f"stage-{STORY.last}", "scenes", "exercise-edits", "coverage", "glance"} <= first
     assert len(first & named("exercises")) == 2 and "exercises-channels" in first
-    assert {"cluster", "catalogues", "complete-site", *LINTERS} <= second
-    assert {"weave-tests", "site-tests", "command-tests", "worksheet"} <= second
-    assert {"exploration", "conformance", "failure-page"} <= second
+    assert {"cluster", "catalogues", *LINTERS} <= second
+    assert {"weave-tests", "site-tests"} <= second
+    assert {"conformance", "failure-page"} <= second
+    beside = {"complete-site", "pages", "command-tests", "worksheet", "exploration"}
+    assert beside <= set(selection.for_quick(CHECKS, deep=True).reasons) - second
     assert "story-replication" in named("stories") <= second
     assert {f"stage-{name}" for name in STORY.names} <= first | second and not first & second
     assert set(deep.left_out) == NAMES - first - second

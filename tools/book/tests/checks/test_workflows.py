@@ -21,11 +21,13 @@ def test_the_workflow_names_existing_checks_and_their_prerequisites() -> None:
     assert {"asan", "tsan", "simulation", "power-cuts"} <= names
     assert {"prompt-terminal", "prompt-etcdctl", "etcd-stack", "etcd-recovery"} <= names
     assert {"listings", "webkit", "commands"} <= names
-    # The job `test` begins with .ci/run, and the checks of a chapter build their stage themselves.
-    in_ci = {c.name for c in checks if c.depth != Depth.ALL}
-    assert "prompt-sessions" in in_ci
-    for job, earlier in zip(workflow.split("\n  long-checks:\n"), (in_ci, set()), strict=True):
-        own = set(selection.by_name(checks, re.findall(r"--only (\S+)", job)).reasons)
+    assert {c.name for c in checks if c.depth is Depth.PUSH} <= names
+    # The job `test` begins with .ci/run, and the checks of a chapter build their stage.
+    in_ci = {c.name for c in checks if c.depth in (Depth.TEST, Depth.DEEP)}
+    for job in workflows.jobs("book.yml"):
+        only = re.findall(r"--only (\S+)", " ".join(job.selections))
+        own = set(selection.by_name(checks, only).reasons)
+        earlier = in_ci if job.name == "book-test" else set()
         assert all(set(c.needs) <= own | earlier for c in checks if c.name in own and not c.chapter)
 
 
