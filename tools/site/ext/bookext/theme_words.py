@@ -37,6 +37,7 @@ CREDITS = re.compile(r"Made with (<a .*?</a>) and (<a .*?</a>)'s\s+(<a .*?</a>)"
 def translated(page: str) -> str:
     """Leaves the page's own text, in which an identifier may be spelled like a label."""
     page = PERMALINK.sub(lambda found: found[1] + _("Link to this place"), page)
+    page = page.replace('"admonition-title">Warning<', f'"admonition-title">{_("Warning")}<')
     parts = ARTICLE.split(page)
     parts[::2] = map(_translated_frame, parts[::2])
     return "".join(parts)

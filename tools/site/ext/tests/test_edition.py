@@ -214,6 +214,12 @@ def test_the_themes_words_are_translated_but_an_identifier_with_the_same_spellin
         assert localize_page(page, "index", edition) == page.replace("<span>Next", "<span>下一页")
 
 
+def test_the_title_of_a_warning_is_translated():
+    page, edition = '<p class="admonition-title">Warning</p>', editions.named("zh")
+    with use_translator(CatalogueTranslator(edition)):
+        assert localize_page(page, "index", edition) == page.replace("Warning", "警告")
+
+
 def test_a_title_may_break_after_full_width_punctuation():
     page = '<h1>解析：step<a title="甲：乙">吗？</a></h1><th>甲、乙</th><p>甲：乙</p>'
     expected = page.replace("解析：", "解析：<wbr>").replace("甲、", "甲、<wbr>")
