@@ -170,7 +170,7 @@ def parse(lines: Iterable[str]) -> Names:
             declarations.append(one)
             related += [(one, cell) for cell in cells[5:]]
         else:
-            used += [(path, int(first), *cell.split(":")) for cell in cells]
+            used += [(path, int(first), cell.split(":")) for cell in cells]
     for one, cell in related:
         if cell.startswith(">"):
             one.stands_for = declarations[int(cell[1:])]
@@ -178,7 +178,7 @@ def parse(lines: Iterable[str]) -> Names:
             one.implementations.append(declarations[int(cell)])
     uses = (
         Use(file, line, int(column), declarations[int(number.rstrip("="))], "=" in number)
-        for file, line, column, number in used
+        for file, line, (column, number) in used
     )
     return Names(declarations, uses)
 

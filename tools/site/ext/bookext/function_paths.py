@@ -4,7 +4,6 @@ Tested by tests/test_functions.py and tests/test_function_forms.py.
 """
 
 from collections.abc import Iterator
-from itertools import pairwise
 from typing import Any, NamedTuple
 
 from docutils import nodes
@@ -87,7 +86,7 @@ def _collect(app: Sphinx, doctree: nodes.document) -> None:
 def onward(app: Sphinx, page: str) -> Iterator[list[nodes.Node]]:
     """Yields a line for each path of the overview that leaves the page or ends there."""
     for anchor, title, stops in app.env.metadata[OVERVIEW].get("paths", ()):
-        for stop, after in pairwise([*stops, None]):
+        for stop, after in zip(stops, [*stops[1:], None], strict=False):
             if stop.page != page or (after and after.page == page):
                 continue
             path = make_refnode(app.builder, page, OVERVIEW, anchor, nodes.Text(title))
