@@ -27,9 +27,22 @@ def _error(row: probes.Row, problem: str) -> WeaveError:
     return WeaveError(probes.TABLE, None, f"[{row.name}]: {problem}", "correct the row")
 
 
+def _note_key(row: probes.Row, notes: NoteTable) -> str:
+    """Returns the key of the note that `FUNCTION LABEL` names. Only that key has the lines."""
+    path, _space, wanted = row.etcd.partition(" ")
+    name, _space, label = wanted.partition(" ")
+    if not label:
+        return name
+    matches = filter(None, map(etcd_notes.KEY.fullmatch, notes.get(path, {})))
+    keys = [match[0] for match in matches if (match["name"], match["branch"]) == (name, label)]
+    if len(keys) != 1:
+        raise _error(row, f"{name} in {path} has {len(keys)} notes with the label `{label}`")
+    return keys[0]
+
+
 def section_of(row: probes.Row, notes: NoteTable) -> str:
     """Returns the row's own section, or else that of the source pane's note on etcd's lines."""
-    path, _space, key = row.etcd.partition(" ")
+    path, key = row.etcd.partition(" ")[0], _note_key(row, notes)
     if section := row.section or notes.get(path, {}).get(key, "").partition(" ")[0]:
         return section
     raise _error(row, f"the row needs a section, because {etcd_notes.TABLE} has none for it")
@@ -38,9 +51,8 @@ def section_of(row: probes.Row, notes: NoteTable) -> str:
 def etcd_link(row: probes.Row, notes: NoteTable, source: Mapping[str, str]) -> dict[str, str]:
     """Links the lines of a note, or a whole function. Without etcd's source, the lines of a
     function are unknown, so the link leads to its file."""
-    path, _space, key = row.etcd.partition(" ")
-    match = etcd_notes.KEY.fullmatch(key)
-    if not match or (match["first"] and key not in notes.get(path, {})):
+    path, key = row.etcd.partition(" ")[0], _note_key(row, notes)
+    if not (match := etcd_notes.KEY.fullmatch(key)):
         raise _error(row, f"`{key}` is neither a name nor a note of {path}")
     first, last = int(match["first"] or 0), int(match["last"] or 0)
     if source:
