@@ -340,6 +340,19 @@ later("search leaves room for the arrow before the number of further results", a
   return gap > 4 ? "" : `the gap after the arrow is ${gap} px`;
 });
 
+later("Back returns to the open list of further results", async () => {
+  const { page, close } = await open("search.html?q=leader");
+  await page.locator("#search-results summary").first().click();
+  const result = page.locator("#search-results details li > a").nth(20);
+  await result.click();
+  await page.waitForURL((url) => !url.pathname.endsWith("search.html"));
+  await page.goBack();
+  await page.reload(); // as if the browser had not kept the page in memory
+  const isShown = await result.isVisible();
+  await close();
+  return isShown ? "" : "the list is closed";
+});
+
 later("search says that a query is in Chinese", async () => {
   const { page, close } = await open(`search.html?q=${encodeURIComponent("快照 压缩")}`);
   const summary = await page.locator(".search-summary").innerText();

@@ -46,15 +46,44 @@ test("a question finds a section that answers it among the first three results",
   assert.ok(answered >= ANSWERED_SHARE * rows.length, misses.join("\n"));
 });
 
-test("a function's name finds its page first, with or without the receiver", () => {
-  const pages = globalThis.SEARCH_INDEX.records.filter((record) => record.isFunction);
-  assert.ok(pages.length);
-  for (const { title, url } of pages) {
-    const [name] = /^[\w.]+/.exec(title);
-    const short = name.split(".").at(-1);
-    // An ordinary word, such as "apply", may be the subject of a chapter.
-    for (const query of /[A-Z]/.test(short) ? [name, short] : [name])
+const { records } = globalThis.SEARCH_INDEX;
+const functionPages = records.filter((record) => record.isFunction);
+
+test("a function page is first for its title, and for the words before the title's colon", () => {
+  assert.ok(functionPages.length);
+  const overview = records.find(({ url }) => url === "docs/functions/index.html");
+  for (const { title, url } of [overview, ...functionPages])
+    for (const query of [title, title.split(/: |：/)[0]].filter((text) => text.includes(" ")))
       assert.equal(engine.search(query).pages[0].record.url, url, query);
+});
+
+test("a function's name finds its page first, alone and among other words", () => {
+  for (const { title, url } of functionPages) {
+    const [name] = /^[\w.]+/.exec(title);
+    const [short, receiver] = name.split(".").reverse();
+    // An ordinary word, such as "apply", may be the subject of a chapter.
+    const queries = (/[a-z][A-Z]/.test(short) ? [name, short] : [name]).flatMap((each) => [
+      ...[each, `etcd ${each}`, `func ${each}`, `what does ${each} do?`],
+      ...[`${each} 源码解析`, `etcd ${each}源码分析`, `${each} 函数的作用`],
+    ]);
+    if (receiver) queries.push(`${receiver} ${short}`, `(*${receiver}).${short}.func1()`);
+    for (const query of queries) assert.equal(engine.search(query).pages[0].record.url, url, query);
+  }
+});
+
+test("an exercise is first for its title, unless the title is a term of the book", () => {
+  const exercises = records
+    .flatMap(({ sections = [] }) => sections)
+    .filter(({ anchor }) => anchor?.startsWith("exercise-"));
+  assert.ok(exercises.some(({ anchor }) => anchor === "exercise-two-timeouts"));
+  const { spaced, tokens } = globalThis.SearchWords;
+  for (const { heading } of exercises) {
+    const found = engine.search(heading).pages.slice(0, 2);
+    const first = engine.terms.has(spaced(tokens(heading))) ? found : found.slice(0, 1);
+    assert.ok(
+      first.some((hit) => hit.heading === heading),
+      heading,
+    );
   }
 });
 

@@ -1,5 +1,5 @@
 // Loads the search page's scripts under Node.
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { runInThisContext } from "node:vm";
 
 const SCRIPTS = [
@@ -7,6 +7,7 @@ const SCRIPTS = [
   "search/words",
   "search/query",
   "search/pasted",
+  "search/go_name",
   "search/names",
   "search/sections",
   "search/ranking",
@@ -20,5 +21,6 @@ export const { SiteSearch } = globalThis;
 /** Returns the search of the site that was built into `folder`. */
 export function searchOf(folder) {
   run(`${folder}/searchindex.js`);
-  return new SiteSearch(globalThis.SEARCH_INDEX);
+  if (existsSync(`${folder}/_static/etcd-notes.js`)) run(`${folder}/_static/etcd-notes.js`);
+  return new SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
 }

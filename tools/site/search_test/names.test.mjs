@@ -12,7 +12,10 @@ const page = (url, title, text) => ({
 const note = (first, last, url) => ({ name: "raft.hup", first, last, section: url && { url } });
 const notes = {
   "server/etcdserver/raft.go": [note(400, 800, "watch#server")],
-  "raft.go": [note(770, 779, "exact#commit"), note(780, 799, null), note(833, 847, "exact#ack")],
+  "raft.go": [
+    ...[note(770, 779, "exact#commit"), note(780, 799, null), note(833, 847, "exact#ack")],
+    { ...note(1275, 1300, "exact#ack"), page: { url: "watch#branch" } },
+  ],
 };
 const index = {
   synonyms: [],
@@ -62,6 +65,7 @@ for (const [query, wanted] of [
   ['{"msg":"no leader","error":"leader failed to send out heartbeat on time"}', "exact#short"],
   ["raft.go:770", "exact#commit"],
   ["raft.go:847", "exact#ack"],
+  ["raft.go:1300", "watch#branch"],
   ["raft.go:780", "watch#server"],
   ["etcdserver/raft.go:775", "watch#server"],
   ["what does `raft.go:775-779` do?", "exact#commit"],

@@ -63,12 +63,16 @@ class SearchTerms(SphinxDirective):
         return []
 
 
+def _is_exercise(node: nodes.Node) -> bool:
+    return isinstance(node, nodes.Element) and node.get("attrs", {}).get("class") == "exercise"
+
+
 def _fragments(node: nodes.Node, in_passage: bool = False) -> Iterator[str]:
     if isinstance(node, nodes.Text):
         yield node.astext().replace("\n", " ")
         return
     classes = {*node["classes"], *node.get("attrs", {}).get("class", "").split()}
-    if isinstance(node, SKIPPED) or classes & SKIPPED_CLASSES:
+    if isinstance(node, SKIPPED) or classes & SKIPPED_CLASSES or _is_exercise(node):
         return
     has_text = any(isinstance(child, nodes.Text) for child in node.children)
     is_passage = has_text or isinstance(node, PASSAGES) or bool(classes & {"question", "symptom"})
@@ -89,7 +93,7 @@ def _text(children: list[nodes.Node]) -> str:
 
 
 def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
-    """Yields each section's own text. The first section is the top of the page."""
+    """Yields the own text of each section and exercise. The first section is the page's top."""
     parts = (part for section in doctree.findall(nodes.section) for part in divided(section))
     for number, (anchors, heading, content) in enumerate(parts):
         text = _text(content)
@@ -97,6 +101,11 @@ def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
             yield {"heading": "", "text": text}
         else:
             yield {"heading": heading, "anchor": anchors[0], "text": text}
+    for exercise in doctree.findall(nodes.Element):
+        if _is_exercise(exercise):
+            title, *content = (one for one in exercise.children if one.astext())
+            anchor = exercise["attrs"]["id"]
+            yield {"heading": title.astext(), "anchor": anchor, "text": _text(content)}
 
 
 def _page(docname: str, title: str, url: str, doctree: nodes.document) -> Record:
@@ -170,7 +179,7 @@ def names(app: Sphinx) -> Iterator[Record]:
     first, and then the most widely used."""
     for one in functions.explanations(app.env):
         spellings = {one.name} if one.kind == "field" else {one.name, one.name.rpartition(".")[2]}
-        yield {"places": [one.uri(app.builder)], "names": sorted(spellings)}
+        yield {"places": [one.uri(app.builder)], "names": sorted(spellings), "isOwnPage": True}
     entries = etcd_mentions.entries(app.env, all_flags=True)
     for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
         record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}

@@ -4,6 +4,7 @@
 (() => {
   "use strict";
 
+  const { GoName } = globalThis;
   const { fewestWords, words } = globalThis.PastedSearch;
   const MIN_PARTIAL_WORDS = 4; // of a query that is only a part of a message
   // The server's error in a client's log line says more than the line's "msg".
@@ -22,12 +23,12 @@
       return [`--${text.slice(5).split("=")[0].toLowerCase().replaceAll("_", "-")}`];
     const metric = /^([a-z]+(?:_[a-z\d]+){2,})(?:[{[ ].*)?$/.exec(text);
     if (metric) return [metric[1], metric[1].replace(/_(bucket|sum|count)$/, "")];
-    // A line of a Go stack trace, as in go.etcd.io/raft/v3.(*raft).Step(0xc0001a2000, {0x5}).
-    const path = text.replace(/\(\*?(\w+)\)\./, "$1.").replace(/\(.*$/, "");
-    if (/\s/.test(path)) return [];
-    const parts = path.split(/[./]/);
-    return [...new Set([parts.slice(-2).join("."), parts.at(-1), `--${text}`])];
+    const name = GoName.read(text);
+    return [...(name?.isAlone ? endingsOf(name) : []), `--${text}`];
   }
+
+  const endingsOf = ({ parts, isPair }) =>
+    isPair ? [parts.join(".")] : [parts.slice(-2).join("."), parts.at(-1)];
 
   /** The number of the message's words that the query contains in order, or 0 if it lacks any. */
   function wordsInLine(parts, line) {
@@ -52,7 +53,8 @@
     /** Returns the addresses of the sections that explain the query, the best first. */
     places(query) {
       const message = /"msg": ?"[^"]*/.exec(query)?.[0] ?? "";
-      const found = [this.byName(query), this.byMessage(message), this.byMessage(query)];
+      const named = this.bySpelling(spellings(query));
+      const found = [named, this.byMessage(message), this.byMessage(query)];
       return (found.find((entries) => entries.length) ?? []).flatMap((entry) => entry.places);
     }
 
@@ -78,13 +80,18 @@
         );
     }
 
-    /** A single word must match in case too, so that "watch" does not mean the method Watch. */
-    byName(query) {
-      for (const spelling of spellings(query)) {
+    /** Returns the address of the function page whose function the query names among other words. */
+    ownPageOf(query) {
+      const name = GoName.read(query);
+      const [best] = name && !name.isAlone ? this.bySpelling(endingsOf(name)) : [];
+      return best?.isOwnPage ? best.places[0] : undefined;
+    }
+
+    bySpelling(wanted) {
+      for (const spelling of wanted) {
         const exact = this.named.filter(({ names }) => names.includes(spelling));
         if (exact.length) return exact;
-        const matches = (name) =>
-          /[a-z][A-Z]/.test(name) && name.toLowerCase() === spelling.toLowerCase();
+        const matches = (name) => GoName.isSame(name, spelling);
         const loose = this.named.filter(({ names }) => names.some(matches));
         if (loose.length) return loose;
       }

@@ -97,7 +97,14 @@
     if (rest.length) {
       const label = element("summary", {}, texts.more.replace("{count}", rest.length));
       const fold = element("details", {}, label);
-      fold.addEventListener("toggle", () => fold.append(list(rest)), { once: true });
+      const fill = () => fold.children.length > 1 || fold.append(list(rest));
+      // The history keeps the fold open, so that Back returns to the result that the reader chose.
+      fold.addEventListener("toggle", () => {
+        fill();
+        history.replaceState({ ...history.state, [name]: fold.open }, "");
+      });
+      fold.open = Boolean(history.state?.[name]);
+      if (fold.open) fill();
       created.append(fold);
     }
     return created;

@@ -8,7 +8,7 @@
 (() => {
   "use strict";
 
-  const { NameSearch, PastedSearch, QueryReader } = globalThis;
+  const { GoName, NameSearch, PastedSearch, QueryReader } = globalThis;
   const { SectionIndex, sectionsOf } = globalThis.SearchSections;
   const { HAN, spaced, tokens } = globalThis.SearchWords;
 
@@ -44,7 +44,7 @@
   const MIN_SIMILARITY = 0.4; // the share of their words that a query and a task have in common
   const SECTION_WEIGHT = { chapter: 1, lesson: 1.1, manual: 0.85, doc: 0.6 };
   const ANCHOR_WEIGHTS = [
-    [/^(map|prove-it|summary|exercises|references|sources)$/, 0.5], // only name or repeat things
+    [/^(map|prove-it|summary|exercises|exercise-.*|references|sources)$/, 0.5], // only name or repeat things
     [/^(the-problem|what-it-does-not-guarantee|symptoms)$/, 1.1], // can be read without the code
   ];
   const PAGE_WEIGHT = 0.35; // of the best page's score, relative to the best section's
@@ -57,6 +57,10 @@
   const MAX_RESULTS = 40; // of a group
   const MAX_EXACT = 5; // chapters that an exact name moves to the front
 
+  const FUNCTION_PAGES = "docs/functions/";
+
+  /** Unlike tokens, this keeps the stop words, of which a Chinese title may consist. */
+  const titleKey = (text) => text.toLowerCase().replace(/\betcd\b|[^\p{L}\d]/gu, "");
   const normalized = (texts) => texts.map((text) => spaced(tokens(text))).join("|");
 
   /** The words and the single Chinese characters of some tokens. */
@@ -93,6 +97,22 @@
     sections[0].title += entry.terms + entry.defined;
     return entry;
   }
+
+  /**
+   * The titles that find their section when they are typed whole: those of the exercises and of the
+   * function pages, and the part before a title's colon if that part has several words.
+   */
+  function titlesOf({ record: { url, title }, sections }) {
+    const own = url.startsWith(FUNCTION_PAGES) ? [title, title.split(/: |：/)[0]] : [];
+    const exercises = sections.filter(({ source }) => source.anchor?.startsWith("exercise-"));
+    return [
+      ...own.filter((text) => text.includes(" ")).map((text) => [titleKey(text), sections[0]]),
+      ...exercises.map((section) => [titleKey(section.source.heading), section]),
+    ];
+  }
+
+  const withoutRepeats = (hits) =>
+    hits.filter((hit, at) => hits.findIndex(({ section }) => section === hit.section) === at);
 
   function occurrences(text, phrase) {
     let count = 0;
@@ -237,6 +257,9 @@
       const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
       this.entries = records.map((record) => prepared(record, glossary));
+      this.titles = this.entries.flatMap(titlesOf);
+      const teaching = this.entries.filter(({ record }) => /^(chapter|term)$/.test(record.kind));
+      this.terms = new Set(teaching.flatMap(({ names }) => [...names]));
       this.indexes = Object.entries(GROUPS).map(([group, kinds]) => {
         const entries = this.entries.filter(({ record }) => kinds.includes(record.kind));
         const sections = entries.flatMap((entry) => entry.sections);
@@ -284,7 +307,7 @@
         let hits = found.filter(({ score }) => score >= CUTOFF * found[0].score);
         if (isPages) {
           hits = withTopicFirst(manualFor(query, records), withTopicFirst(records[0], hits));
-          hits = this.withExactFirst(typed, hits);
+          hits = this.withTitledFirst(typed, this.withExactFirst(typed, hits));
         }
         return [group, hits.slice(0, MAX_RESULTS).map((hit) => described(index, hit))];
       });
@@ -330,20 +353,40 @@
         (top.title.includes(phrase) || (isWord && exact.has(top)));
       const first = isSubject ? [exact.get(top) ?? hits[0]] : [];
       const named = [...exact.values()].slice(0, MAX_EXACT);
-      const all = [...first, ...named, ...this.notedSections(query), ...hits];
-      return all.filter(
-        (hit, at) => all.findIndex(({ section }) => section === hit.section) === at,
-      );
+      return withoutRepeats([...first, ...named, ...this.notedSections(query), ...hits]);
+    }
+
+    /**
+     * Moves the sections with the query as their title, and the page of a function that the query
+     * asks about, to the front. A term of the book and a message keep their first result.
+     */
+    withTitledFirst(query, hits) {
+      const typed = titleKey(query);
+      const titled = this.titles.filter(([key]) => key === typed).map(([, section]) => section);
+      const own = this.names.ownPageOf(query);
+      const sections = own ? [this.sectionAt(own), ...titled] : titled;
+      const wanted = tokens(query);
+      const words = GoName.read(query)?.parts.join(" ") ?? query;
+      const isTerm = this.terms.has(spaced(tokens(words))) && !(own && /[a-z][A-Z]/.test(words));
+      const kept = isTerm || this.pasted.find(query).length ? 1 : 0;
+      const moved = sections.map((section) => ({ section, tokens: wanted, isTitle: true }));
+      return withoutRepeats(hits.toSpliced(kept, 0, ...moved));
+    }
+
+    sectionAt(address) {
+      const [url, anchor] = address.split("#");
+      const { sections } = this.entries.find(({ record }) => record.url === url);
+      return sections.find(({ source }) => source.anchor === anchor) ?? sections[0];
     }
 
     /** The sections that explain a file's line. A pasted log has the lines of another release. */
     notedSections(query) {
       if (PastedSearch.gist(query) !== query) return [];
-      return NameSearch.notesOn(query, this.notes).map(({ name, section: { url }, lines }) => {
-        const [page, anchor] = url.split("#");
-        const { sections } = this.entries.find(({ record }) => record.url === page);
-        const section = sections.find(({ source }) => source.anchor === anchor) ?? sections[0];
-        return { section, anchor, tokens: tokens(name), lines };
+      return NameSearch.notesOn(query, this.notes).map(({ name, page, section, lines }) => {
+        const { url } = page ?? section;
+        const hit = { section: this.sectionAt(url), anchor: url.split("#")[1] };
+        // A function page shows the lines itself, so it needs no pane.
+        return { ...hit, tokens: tokens(name), ...(page ? { isTitle: true } : { lines }) };
       });
     }
   }

@@ -1,0 +1,58 @@
+// Reads the name of a Go declaration from a query, as people type or paste it: alone, in a short
+// question, as the declaration's first line, or as a frame of a stack trace or a profile.
+(() => {
+  "use strict";
+
+  const QUOTES = /[`"“”?？]|^\s*'|'\s*$/g;
+  const SIGNATURE =
+    /^(?:func (?:\((?:\w+ )?\*?(\w+)[^)]*\) ?)?(\w+)[([]|type (\w+) (?:struct|interface)\b)/;
+  // A frame has etcd's import path or a pointer receiver. The path of a file is not a frame.
+  const FRAME = /go\.etcd\.io\/[\w/-]+\.(?!go\b)[\w(]\S*|[\w./-]*\(\*\w+(?:\[[^\]]*\])?\)\.\w\S*/;
+  // The compiler names a closure, a deferred call and a method value after their function.
+  const GENERATED = /(\.(func|gowrap|deferwrap)\d|-fm\b|-range\d|\+0x).*/;
+  const FILLER = new RegExp(
+    `^(${`etcd(['’]s)? go golang func function method type struct interface field const source code
+      what how does do is works? the in of explain(ed)?`.replace(/\s+/g, "|")})$`,
+  );
+  const HAN_FILLER =
+    /源码|源代码|[解分]析|详解|阅读|函数|方法|类型|结构体|字段|实现|作用|是?[做干]?了?什么|[中的]/g;
+
+  function wordsOf(text) {
+    const [, receiver, ...names] = SIGNATURE.exec(text) ?? [];
+    if (names.length) return [[receiver, ...names].filter(Boolean).join(".")];
+    const all = (FRAME.exec(text)?.[0] ?? text)
+      .replace(/\[[^\]]*\]/g, "")
+      .replace(/\(\*?(\w+)\)\./, "$1.")
+      .replace(/(\w)\([^)]*(\)|$)/g, "$1")
+      .replace(GENERATED, "")
+      .replace(HAN_FILLER, " ")
+      .match(/\S+/g);
+    return all?.length > 1 ? all.filter((word) => !FILLER.test(word.toLowerCase())) : (all ?? []);
+  }
+
+  /**
+   * Returns null, or the name's `parts`, such as ["etcdserver", "raftNode", "start"], with the
+   * `folder` of its import path. `isAlone` means that the query has no other word, and `isPair`
+   * that a space stood for the dot.
+   */
+  function read(query) {
+    const text = query.replace(QUOTES, "").trim();
+    const words = wordsOf(text);
+    const path = words.join(".").replace(/\/v\d+(?=[/.])/g, "");
+    const [, folder = "", name] = /^[*&]?(?:([\w./-]+)\/)?(\w+(?:\.\w+)*)$/.exec(path) ?? [];
+    if (!name || words.length > 2 || name.endsWith(".go")) return null;
+    const parts = name.split(".");
+    return {
+      parts,
+      folder: folder && `${folder}/${parts[0]}`,
+      isAlone: !/[\s\p{Script=Han}]/u.test(text.replace(/\((?!\*?\w+\)\.).*/, "")),
+      isPair: words.length === 2,
+    };
+  }
+
+  /** A name such as `stepLeader` may be typed in any case, but "watch" does not mean `Watch`. */
+  const isSame = (name, typed) =>
+    name === typed || (/[a-z][A-Z]/.test(name) && name.toLowerCase() === typed.toLowerCase());
+
+  globalThis.GoName = { read, isSame };
+})();
