@@ -201,7 +201,7 @@ export class Cluster {
     { token = "", needsLeader = false, onMessage, onEnd, story } = {},
   ) {
     const call = ++this.#lastCall;
-    story?.opened(call, name);
+    story?.opened(call, name, request);
     this.#calls.set(call, { name, onMessage, onEnd });
     this.#order("open", name, { call, path, json: JSON.stringify(request), token, needsLeader });
     return {

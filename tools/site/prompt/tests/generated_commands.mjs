@@ -119,6 +119,7 @@ const FINALE = [
   ...["user add root:pw", "user add cy:old", "role add cy", "user grant-role cy cy"],
   ...["role grant-permission cy readwrite foo --prefix", "del foo foo9", "put foo 1"],
   ...[
+    ...["put taken/0 older", "lock taken --ttl 9000"],
     "lock m --ttl 9000",
     "lock m --ttl 9000 -- sh -c 'echo $ETCD_LOCK_REV'",
     "lock m --ttl 9000 false",
@@ -135,7 +136,15 @@ const FINALE = [
   ...["--user cy:old watch a", "--user cy --password old user list", "endpoint health"],
   ...["--user root:pw user passwd cy --interactive=false <<<new", "--user cy:new put foo 2"],
   ...["--user root:pw user get root --detail", "--user root:pw auth disable"],
-  ...["elect e", "elect e p -l", "elect e p", "put e/0 q", "elect -l e", "--endpoints= get a"],
+  ...[
+    "elect e",
+    "elect e p -l",
+    "elect e p",
+    "put e/0 q",
+    "elect e p",
+    "elect -l e",
+    "--endpoints= get a",
+  ],
 ];
 
 export function generatedCommands(seed, count) {

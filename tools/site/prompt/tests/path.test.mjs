@@ -1,6 +1,7 @@
 // Tests the stories and the rows of js/path/ in chosen situations. path_truth.test.mjs tests the
 // sentences in random ones. BOOK_PATH_ROWS has the sentences of path.toml, as JSON.
 import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
 import { test } from "node:test";
 
 import { MAX_STEPS, MAX_STORIES, Recorder } from "../js/path/recorder.js";
@@ -117,7 +118,17 @@ for (const [line, label, sentence] of [
   ],
   [`printf 'mod("x") > "0"\\n\\n\\nput k v\\n\\n' | etcdctl txn`, "txn", /failure branch created/],
   ["etcdctl put k v; etcdctl compaction 2", "compaction", /history before revision 2/],
-  ["etcdctl lease grant 3; sleep 5", "Lease", /^The lease expired on a.*had no keys/],
+  ...["", "--consistency s"].map((flag) => [
+    `etcdctl put k 1; etcdctl put k 2; etcdctl get k --rev 2 ${flag}`,
+    "get",
+    /; it read the keys as they were at revision 2, and its store was at revision 3\.$/,
+  ]),
+  [
+    `etcdctl put k 1; etcdctl put k 2; printf '\\nget k --rev 2\\n\\n\\n' | etcdctl txn`,
+    "txn",
+    /; the transaction only read, so/,
+  ],
+  ["etcdctl lease grant 3; sleep 5", "Lease", /^The lease expired on member a.*had no keys/],
   ["etcdctl watch k & sleep 1; etcdctl put k v", "watch", /revision 2, and then notified/],
   [
     "etcdctl put k 1; etcdctl put k 2; etcdctl compaction 3; etcdctl watch k --rev 2",
@@ -145,7 +156,13 @@ test("a watch's event gets a story long after the watch has begun", async () => 
     "etcdctl put k 2",
   );
   assert.match(last("watch").sentence, /which created revision 3, and then notified the watcher/);
+  assert.deepEqual(outline(last("watch")).slice(0, 2), ["keepWatch a", "offerOther a"]);
   assert.ok(outline(last("watch")).includes("quorum a"));
+});
+
+test("a sentence calls a member a member, because the name a is also an article", () => {
+  const source = readFileSync(new URL("../js/path/sentences.js", import.meta.url), "utf8");
+  assert.equal(source.match(/.*(?<![Mm]ember |leader, )\{(member|leader|to)\}.*/g), null);
 });
 
 test("a login and the shell's own calls get no story", async () => {
@@ -174,14 +191,30 @@ test("a label has the command's flags, even after a long key, but no password", 
   ]);
 });
 
-test("the labels of a lock or an election number its requests", async () => {
-  for (const line of ["lock x", "elect x me"]) {
-    const kinds = ["1: lease grant", "2: txn", "3: get", "4: get"];
-    assert.deepEqual(
-      await labelsAfter(`etcdctl ${line} &`),
-      kinds.map((kind) => `${line} (request ${kind})`),
-    );
-  }
+test("two clients with one lock keep all their requests, each under its client's number", async () => {
+  const { recorder } = await after(
+    ...["etcdctl lock x &", "etcdctl lock x &", "etcdctl get x/ --prefix", "kill %1"],
+  );
+  const titles = (client, first, ...kinds) =>
+    kinds.map((kind, at) => `[${client}] lock x (request ${first + at}: ${kind})`);
+  assert.deepEqual(
+    recorder.stories.map(({ title }) => title),
+    [
+      ...titles(1, 1, "lease grant", "txn", "get"),
+      ...titles(2, 1, "lease grant", "txn", "get", "watch"),
+      "get x/ --prefix",
+      ...titles(1, 4, "del"),
+      ...titles(2, 5, "get", "get", "get"),
+    ],
+  );
+});
+
+test("an election checks for older keys with a get, and resigns with a transaction", async () => {
+  const kinds = ["1: lease grant", "2: txn", "3: get", "4: get", "5: txn"];
+  assert.deepEqual(
+    await labelsAfter("etcdctl elect x me &", "kill %1"),
+    kinds.map((kind) => `elect x me (request ${kind})`),
+  );
 });
 
 test("the chart of a watch begins and ends with its stream", async () => {
@@ -205,7 +238,7 @@ test("recording is bounded, and keeps an open outcome and the open chart", async
     "cut b c; etcdctl put open 1",
   );
   recorder.pinned = last("put first");
-  for (let i = 0; i < 10; i++) await type("etcdctl get k --consistency s");
+  for (let i = 0; i < MAX_STORIES; i++) await type("etcdctl get k --consistency s");
   assert.ok(last("put first") && last("put open") && recorder.stories.length === MAX_STORIES);
   for (let i = 0; i < 5 * MAX_NOTES; i++) [cluster.cut("a"), cluster.heal("a")];
   assert.equal(last("put open").notes.length, MAX_NOTES);

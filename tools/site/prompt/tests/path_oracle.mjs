@@ -140,6 +140,7 @@ function revoked(scene, { revision }) {
 function hasRead({ call }, { member, revision }, isSerializable) {
   deepEqual([member, revision], [call.member, Number(call.responses[0].header.revision)]);
   equal(Boolean(call.request.serializable), isSerializable);
+  ok(!(call.request.revision > 0), "the read was of an earlier revision");
   if (!isSerializable) ok(revision >= call.revision, "the read is stale");
 }
 
@@ -210,13 +211,13 @@ const CLAUSES = [
   ],
   ["The request ended before Raft took it, so it is in no log", DEFINITE, isNeverProposed],
   [
-    "Raft on {member} dropped the proposal, so the request is in no log",
+    "Raft on member {member} dropped the proposal, so the request is in no log",
     DEFINITE,
     (s) => s.forever(() => isInNoLog(s)),
     hadTrouble,
   ],
   [
-    "Member {member} forwarded the proposal, but it has not reached {to}, so it is in no log so far",
+    "Member {member} forwarded the proposal, but it has not reached member {to}, so it is in no log so far",
     DEFINITE,
     (s, { to }) => ok([...s.truth.leaders.values()].includes(to)),
     (s) => s.isStill && isInNoLog(s),
@@ -344,10 +345,12 @@ const CLAUSES = [
     (s, v) => hasRead(s, v, true),
   ],
   [
-    "Member {member} answered from its own store, at revision {revision}",
-    OPEN,
-    (s, v) => hasRead(s, v, false),
+    "Member {member} answered without asking the leader",
+    DEFINITE,
+    isAtMember,
+    ({ call }) => ok(JSON.stringify(call.request).includes('"serializable":true')),
   ],
+  ["Member {member} answered the read", OPEN, isAtMember],
   [
     "Member {member} confirmed with a quorum that it was still the leader",
     DEFINITE,
@@ -372,9 +375,15 @@ const CLAUSES = [
     (s, v) => hasRead(s, { ...v, member: s.call.member }, false),
   ],
   [
-    "the transaction only read, at revision {revision}, so it needed no entry",
+    "it read the keys as they were at revision {wanted}, and its store was at revision {revision}",
     DEFINITE,
-    (s, v) => hasRead(s, { ...v, member: s.call.member }, false),
+    ({ call: { request, responses } }, { wanted, revision }) =>
+      deepEqual([wanted, revision], [request.revision, responses[0].header.revision].map(Number)),
+  ],
+  [
+    "the transaction only read, so it needed no entry",
+    DEFINITE,
+    ({ call }) => ok(Number(call.responses[0].header.revision) >= call.revision, "a stale read"),
     ({ call }) => ok(!JSON.stringify(call.request).includes("request_put")),
   ],
   [
@@ -423,12 +432,12 @@ const CLAUSES = [
     },
   ],
   [
-    "The lease has expired on {member}, but this revocation is not committed",
+    "The lease has expired on member {member}, but this revocation is not committed",
     OPEN,
     ({ truth }, { member }) => ok([...truth.leaders.values()].includes(member)),
   ],
   [
-    "The lease expired on {member}, which revoked it with entry {index}",
+    "The lease expired on member {member}, which revoked it with entry {index}",
     DEFINITE,
     (s, { member, index }) => {
       const { term, text } = s.truth.committed.get((s.index = index));
@@ -453,13 +462,13 @@ const CLAUSES = [
     ({ call }) => ok(call.responses.some(({ canceled }) => canceled)),
   ],
   [
-    "The watch on {member} ended without an event",
+    "The watch on member {member} ended without an event",
     DEFINITE,
     isAtMember,
     hasNoEvent,
     ({ call }) => ok(call.endedAt !== undefined),
   ],
-  ["The watch on {member} waits for an event", DEFINITE, isAtMember, hasNoEvent],
+  ["The watch on member {member} waits for an event", DEFINITE, isAtMember, hasNoEvent],
   [
     "An older key is ahead in the queue, so the client waits until that key is deleted",
     DEFINITE,
@@ -485,7 +494,7 @@ const CLAUSES = [
     notified,
   ],
   [
-    "Entry {index} changed the key ahead in the queue, and {member} notified the waiting client",
+    "Entry {index} changed the key ahead in the queue, and member {member} notified the waiting client",
     DEFINITE,
     notified,
   ],

@@ -112,8 +112,8 @@ export class Run {
     return random.pick([
       ...[put, put, put, put],
       () => `get ${key}`,
-      () => `get ${key}`,
-      () => `get ${key} --consistency s`,
+      () => `get ${key} --rev ${n % 2 ? 0 : this.#compacted}`,
+      () => `get ${key} --consistency s --rev ${n % 3 ? 0 : this.#compacted}`,
       () => `del ${this.#keys.splice(random.below(this.#keys.length), 1)[0] ?? `k${n}`}`,
       () => ["txn", `mod("${random.pick([key, "k0"])}") > "0"\\n\\n${branches.join("\\n")}\\n`],
       () => this.#compaction(n),

@@ -37,22 +37,36 @@ class Contender {
     const prefix = `${name}/`;
     // Ctrl-C ends the renewals, and the command gets the same error from its own wait.
     const expired = keepAlive(client, ID).catch(() => new Promise(() => {}));
-    return Object.assign(new Contender(), { client, prefix, ID, expired, key: prefix + hex(ID) });
+    return Object.assign(new this(), { client, prefix, ID, expired, key: prefix + hex(ID) });
   }
 
-  /** Joins the queue, and returns the header of a response from when this key was the oldest. */
-  async acquire(value) {
-    const { client, prefix } = this;
+  /** Creates the key unless it exists. Both branches of the transaction end with `reads`. */
+  async join(value, reads = []) {
     const key = toBase64(this.key);
-    const { header } = await client.call("/kv/txn", {
-      compare: [{ key, target: "CREATE", result: "EQUAL", create_revision: 0n }],
-      success: [{ request_put: { key, value: toBase64(value), lease: this.ID } }],
+    const response = await this.client.call("/kv/txn", {
+      compare: [this.wasCreatedAt(0n)],
+      success: [{ request_put: { key, value: toBase64(value), lease: this.ID } }, ...reads],
+      failure: [{ request_range: { key } }, ...reads],
     });
+    const { succeeded, header, responses } = response;
+    this.revision = succeeded
+      ? header.revision
+      : responses[0].response_range.kvs[0].create_revision;
+    return response;
+  }
+
+  wasCreatedAt(revision) {
+    const key = toBase64(this.key);
+    return { key, target: "CREATE", result: "EQUAL", create_revision: revision };
+  }
+
+  async waitForOlderKeys() {
+    const { client, prefix } = this;
+    const older = { ...byCreation(prefix, "DESCEND"), max_create_revision: this.revision - 1n };
     for (;;) {
-      const older = { ...byCreation(prefix, "DESCEND"), max_create_revision: header.revision - 1n };
-      const { header: now, kvs } = await client.call("/kv/range", older);
-      if (!kvs) return now;
-      await waitForEvent(client, { key: kvs[0].key, start_revision: now.revision }, isDeletion);
+      const { header, kvs } = await client.call("/kv/range", older);
+      if (!kvs) return;
+      await waitForEvent(client, { key: kvs[0].key, start_revision: header.revision }, isDeletion);
     }
   }
 
@@ -60,12 +74,8 @@ class Contender {
     return this.client.call("/kv/range", keyRange(this.key));
   }
 
-  /** The lease remains until it expires, as etcdctl's does. */
-  release() {
-    return this.client.call("/kv/deleterange", keyRange(this.key));
-  }
-
-  /** Acquires, and then runs `hold`. At Ctrl-C or `kill`, it leaves the queue before it ends. */
+  /** Acquires, and then runs `hold`. At Ctrl-C or `kill`, it leaves the queue before it ends,
+   * unless the transaction that joins the queue has had no response. The lease remains. */
   async run(value, hold) {
     let isHolding = false;
     try {
@@ -75,9 +85,41 @@ class Contender {
     } catch (error) {
       if (!isCatchable(error)) throw error;
       this.client.context = this.client.process.contextAfterSignal();
-      await this.release();
+      if (this.revision) await this.release();
       if (!isHolding) fail("context canceled");
     }
+  }
+}
+
+/** Follows Mutex in etcd's client/v3/concurrency. */
+class Mutex extends Contender {
+  /** Returns the header of a response from when this key was the oldest. */
+  async acquire() {
+    const readOwner = { request_range: byCreation(this.prefix, "ASCEND") };
+    const { header, responses } = await this.join("", [readOwner]);
+    if (responses[1].response_range.kvs[0].create_revision === this.revision) return header;
+    await this.waitForOlderKeys();
+    const own = await this.read();
+    return own.kvs ? own.header : fail("mutex: session is expired");
+  }
+
+  release() {
+    return this.client.call("/kv/deleterange", keyRange(this.key));
+  }
+}
+
+/** Follows Election in etcd's client/v3/concurrency. */
+class Election extends Contender {
+  async acquire(value) {
+    await this.join(value);
+    await this.waitForOlderKeys();
+  }
+
+  release() {
+    return this.client.call("/kv/txn", {
+      compare: [this.wasCreatedAt(this.revision)],
+      success: [{ request_delete_range: keyRange(this.key) }],
+    });
   }
 }
 
@@ -94,11 +136,11 @@ export const lock = {
     }
     const runChild = program.length ? process.childCommand(program) : null;
     const ttl = flags.ttl > 0 ? flags.ttl : DEFAULT_TTL;
-    const contender = await Contender.create(await command.connect(), name, ttl);
+    const contender = await Mutex.create(await command.connect(), name, ttl);
     await contender.run("", async (header) => {
-      const own = await contender.read();
-      if (!own.kvs) fail("mutex: session is expired");
       if (!runChild) {
+        const own = await contender.read();
+        if (!own.kvs) fail("lock lost on init");
         command.show(own, OPERATIONS.get);
         await process.context.wait(contender.expired);
         fail("session expired");
@@ -142,7 +184,7 @@ export const elect = {
     const client = await command.connect();
     if (args.length === 1 && !flags.listen) fail("no proposal argument but -l not set", EXIT.usage);
     if (args.length === 2 && flags.listen) fail("proposal given but -l is set", EXIT.usage);
-    const contender = await Contender.create(client, args[0], DEFAULT_TTL);
+    const contender = await Election.create(client, args[0], DEFAULT_TTL);
     if (flags.listen) {
       return observe(command, contender).catch((error) => {
         if (!isCatchable(error)) throw error;

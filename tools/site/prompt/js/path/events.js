@@ -128,8 +128,8 @@ export class Watch extends Call {
     return this.proposal?.entry?.needs(note, this.member) ?? true;
   }
 
-  opened(call, member) {
-    super.opened(call, member);
+  opened(call, member, request) {
+    super.opened(call, member, request);
     this.recorder.watches.set(call, this);
   }
 
@@ -142,6 +142,9 @@ export class Watch extends Call {
     const { recorder, process, path, label, call, addressee: member, createdAt } = this;
     const next = new Watch(recorder, { process, path, label });
     recorder.add(Object.assign(next, { call, member, createdAt })).respond(step, response);
+    // The chart would otherwise begin with another client's write, and not say why.
+    const [{ step: first }] = next.notes.toSorted((a, b) => a.step.order - b.step.order);
+    next.note("keepWatch", { ...first, order: first.order - 0.5 }, {}, { who: member });
   }
 
   respond(step, { header, created, canceled, events, compact_revision: compacted = 0 }) {

@@ -5,7 +5,7 @@ import { shortened } from "../cluster.js";
 import { Election, Expiry, Watch } from "./events.js";
 import { Request, Untraced } from "./request.js";
 
-export const MAX_STORIES = 6;
+export const MAX_STORIES = 12; // the requests of two clients with one lock, and one more
 export const MAX_STEPS = 2000;
 
 const TRACED = /^\/(kv\/\w+|lease\/(grant|revoke)|cluster\/member\/(add|remove|update|promote))$/;

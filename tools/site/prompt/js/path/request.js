@@ -23,8 +23,8 @@ export class Call extends Story {
   /** The step that ended the client's wait: "message", "end", "exit" or "leave". */
   end = null;
 
-  opened(call, member) {
-    Object.assign(this, { call, addressee: member });
+  opened(call, member, request) {
+    Object.assign(this, { call, addressee: member, request });
     if (this.notes.length === 0) this.members = this.recorder.members;
   }
 

@@ -107,10 +107,12 @@ function ofTaken({ isChange, isReleased }, { state, last }) {
   const { member, message } = last;
   // The member proposes a membership change again, so one attempt settles nothing.
   if (state === "dropped" && !isChange)
-    return _("Raft on {member} dropped the proposal, so the request is in no log.", { member });
+    return _("Raft on member {member} dropped the proposal, so the request is in no log.", {
+      member,
+    });
   if (state === "forwarded" && !last.arrival && (!isChange || isReleased)) {
     return _(
-      "Member {member} forwarded the proposal, but it has not reached {to}, so it is in no log so far.",
+      "Member {member} forwarded the proposal, but it has not reached member {to}, so it is in no log so far.",
       { member, to: message.to },
     );
   }
@@ -141,26 +143,35 @@ function ofUnproposed(story) {
     : _("The request ended before Raft took it, so it is in no log.");
 }
 
-function ofAnsweredRead({ member, read, response, path }) {
+/** How a member made sure that its store was current, as far as the steps show it. */
+function confirmationOf(read, values) {
+  if (!read) return _("Member {member} answered without asking the leader", values);
+  if (!values.leader) return _("Member {member} answered the read", values);
+  return values.leader === values.member
+    ? _("Member {member} confirmed with a quorum that it was still the leader", values)
+    : _("Member {member} got the commit index, {index}, from the leader, {leader}", values);
+}
+
+function ofAnsweredRead({ member, read, request, response, path }) {
   const { revision } = response.header;
   const values = { member, revision, ...read?.confirmed };
+  const cause = confirmationOf(read, values);
+  // Each get of a transaction may name its own revision, so the sentence names none.
+  if (path === "/kv/txn")
+    return sentence(cause, _("the transaction only read, so it needed no entry"));
+  if (request.revision > 0) {
+    const effect = _(
+      "it read the keys as they were at revision {wanted}, and its store was at revision {revision}",
+      { wanted: request.revision, revision },
+    );
+    return sentence(cause, effect);
+  }
   if (!read) {
     return _(
       "Member {member} answered from its own store, at revision {revision}, without asking the leader.",
       values,
     );
   }
-  if (!values.leader)
-    return _("Member {member} answered from its own store, at revision {revision}.", values);
-  const cause =
-    values.leader === member
-      ? _("Member {member} confirmed with a quorum that it was still the leader", values)
-      : _("Member {member} got the commit index, {index}, from the leader, {leader}", values);
-  if (path === "/kv/txn")
-    return sentence(
-      cause,
-      _("the transaction only read, at revision {revision}, so it needed no entry", values),
-    );
   return sentence(
     cause,
     _("it then read current data from its own store, at revision {revision}", values),
@@ -212,11 +223,14 @@ export const sentenceOfElection = ({ member, term, votes }) =>
 
 export function sentenceOfExpiry({ member, proposal: { entry } }) {
   if (!entry?.quorum)
-    return _("The lease has expired on {member}, but this revocation is not committed.", {
+    return _("The lease has expired on member {member}, but this revocation is not committed.", {
       member,
     });
   const values = { member, index: entry.index };
-  const cause = _("The lease expired on {member}, which revoked it with entry {index}", values);
+  const cause = _(
+    "The lease expired on member {member}, which revoked it with entry {index}",
+    values,
+  );
   return sentence(cause, effectOf(entry, "/lease/revoke"));
 }
 
@@ -231,10 +245,10 @@ export function sentenceOfWatch(story) {
     );
   if (story.wasCanceled) return _("Member {member} canceled the watch.", values);
   if (!revision) {
-    if (end) return _("The watch on {member} ended without an event.", values);
+    if (end) return _("The watch on member {member} ended without an event.", values);
     return isInQueue
       ? _("An older key is ahead in the queue, so the client waits until that key is deleted.")
-      : _("The watch on {member} waits for an event.", values);
+      : _("The watch on member {member} waits for an event.", values);
   }
   if (revision <= createdAt)
     return _(
@@ -245,7 +259,7 @@ export function sentenceOfWatch(story) {
     return _("Member {member} sent the changes up to revision {revision}.", values);
   return isInQueue
     ? _(
-        "Entry {index} changed the key ahead in the queue, and {member} notified the waiting client.",
+        "Entry {index} changed the key ahead in the queue, and member {member} notified the waiting client.",
         values,
       )
     : _(

@@ -23,6 +23,12 @@ export class Story {
     Object.assign(this, { recorder, members: recorder.members }, details);
   }
 
+  /** The label, after the number that the shell has printed for a client in the background. */
+  get title() {
+    const number = this.process?.scope.job.number;
+    return number ? `[${number}] ${this.label}` : this.label;
+  }
+
   /** Whether the outcome may still change. Until then, faults and new roles are part of it. */
   get isOpen() {
     return false;
@@ -38,7 +44,7 @@ export class Story {
     return true;
   }
 
-  /** Is called with the ID and the member of the story's call. */
+  /** Is called with the ID, the member and the request of the story's call. */
   opened() {}
 
   /** Is called when the client stops waiting, whether or not it has a response. */

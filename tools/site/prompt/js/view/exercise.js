@@ -5,10 +5,11 @@ import { FILE } from "../../../../judge/verdict.js";
 import { button, make } from "../../../play/js/dom.js";
 import { casesOf, excessOf, play } from "../replay/check.js";
 import { END_OF_INPUT, INTERRUPT } from "../replay/run.js";
-import { MAX_STORIES } from "../path/recorder.js";
 import { Console } from "./console.js";
 import { Members } from "./members.js";
 import { Paths } from "./paths.js";
+
+const SHOWN_STORIES = 3;
 
 /** Returns the path of one request, with its chart open. */
 export function pathOf(story) {
@@ -129,7 +130,7 @@ export class ExercisePrompt {
       this.console.field.placeholder = _("Still running. Type a command, or press Ctrl-C.");
     const isDead = ({ name }) => Boolean(task.refusal?.("start", [name]));
     this.members.draw(looks.map((look) => ({ ...look, isDead: isDead(look) })));
-    this.paths.draw({ stories: cluster.recorder.stories.slice(-MAX_STORIES / 2) }, false);
+    this.paths.draw({ stories: cluster.recorder.stories.slice(-SHOWN_STORIES) }, false);
     this.drawStatus();
   }
 }

@@ -11,14 +11,15 @@ class Fold {
     this.story = story;
     this.sentence = make("span");
     this.body = make("div", { class: "path-body" });
-    const label = make(story.process ? "code" : "i", {}, story.label);
-    const summary = make("summary", {}, label, " ", this.sentence);
+    this.title = make(story.process ? "code" : "i");
+    const summary = make("summary", {}, this.title, " ", this.sentence);
     this.element = make("details", { ontoggle: () => onToggle(this) }, summary, this.body);
   }
 
   draw() {
     const { story, body } = this;
-    const { sentence, version } = story;
+    const { title, sentence, version } = story;
+    if (this.title.textContent !== title) this.title.textContent = title;
     if (this.sentence.textContent !== sentence) this.sentence.textContent = sentence;
     if (!this.element.open || this.#drawn === version) return;
     this.#drawn = version;
