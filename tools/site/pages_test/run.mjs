@@ -353,6 +353,18 @@ later("Back returns to the open list of further results", async () => {
   return isShown ? "" : "the list is closed";
 });
 
+later("search loads the declarations only for a name, and names the release", async () => {
+  const { page, close } = await open("search.html?q=why+a+leader+steps+down");
+  await page.locator("#search-results li").first().waitFor();
+  const isEager = await page.evaluate(() => "SEARCH_DECLARATIONS" in globalThis);
+  await page.locator(".search-field input").fill("backend.newBatchTxBuffered");
+  await page.locator("#search-results section:first-of-type li code").first().waitFor();
+  const text = await page.locator("#search-results").innerText();
+  await close();
+  if (isEager) return "a question loaded the declarations";
+  return /etcd v3\.[^]*backend\.newBatchTxBuffered\s+\S+batch_tx\.go:\d/.test(text) ? "" : text;
+});
+
 later("search says that a query is in Chinese", async () => {
   const { page, close } = await open(`search.html?q=${encodeURIComponent("快照 压缩")}`);
   const summary = await page.locator(".search-summary").innerText();

@@ -9,7 +9,9 @@ const SCRIPTS = [
   "search/pasted",
   "search/go_name",
   "search/names",
+  "search/declarations",
   "search/sections",
+  "search/exact",
   "search/ranking",
 ];
 const run = (file) => runInThisContext(readFileSync(file, "utf8"), { filename: String(file) });
@@ -22,5 +24,19 @@ export const { SiteSearch } = globalThis;
 export function searchOf(folder) {
   run(`${folder}/searchindex.js`);
   if (existsSync(`${folder}/_static/etcd-notes.js`)) run(`${folder}/_static/etcd-notes.js`);
-  return new SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
+  run(`${folder}/searchdeclarations.js`);
+  const search = new SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
+  search.addDeclarations(globalThis.SEARCH_DECLARATIONS);
+  return search;
+}
+
+/**
+ * Returns the address of the first result if the front page has the best score. That tests the
+ * rules of exact.js alone, and saves the time of scoring all sections.
+ */
+export function firstByRule({ exact }, query) {
+  const { hits, declarations, isSourceFirst } = exact.reordered(query, [exact.hitAt("index.html")]);
+  if (isSourceFirst && declarations.length) return declarations[0].url;
+  const [{ section, anchor = section.source.anchor }] = hits;
+  return `${section.entry.record.url}${anchor ? `#${anchor}` : ""}`;
 }

@@ -84,6 +84,18 @@ for (const [query, wanted] of [
 ])
   test(`${query} finds ${wanted}`, () => assert.equal(first(query), wanted));
 
+test("a Chinese title finds its function page, although it consists of a term and stop words", () => {
+  const own = (name, title) => ({ ...page(`docs/functions/${name}`, title, ""), kind: "doc" });
+  const records = [
+    { ...page("chapter", "复制", "stepLeader 源码解析"), terms: ["stepLeader", "源码解析"] },
+    own("index", "etcd 源码解析：逐个函数阅读"),
+    own("step", "stepLeader 源码解析：Leader 如何处理消息"),
+  ];
+  const chinese = new SiteSearch({ synonyms: [], records });
+  assert.equal(first("stepLeader 源码解析", chinese), "docs/functions/step");
+  assert.equal(first("源码解析", chinese), "docs/functions/index");
+});
+
 const site = process.env.BOOK_SITE ?? "build/site";
 const built = searchOf(site);
 
@@ -96,7 +108,7 @@ for (const query of ["becomeLeader", "--snapshot-count"])
 
 test("the index of etcd leads a message to its entry in Symptoms", () =>
   assert.equal(
-    built.names.places("requested lease not found")[0],
+    built.exact.names.places("requested lease not found")[0],
     "chapters/leases.html#symptom-lease-not-found",
   ));
 
@@ -104,7 +116,7 @@ test("the site's search finds 98 % of the index's entries in one of their sectio
   const { names } = globalThis.SEARCH_INDEX;
   const missed = names.filter(({ names: spellings, parts, places }) => {
     const query = spellings?.reduce((a, b) => (b.length > a.length ? b : a)) ?? parts.join(" 7 ");
-    return !built.names.places(query).includes(places[0]);
+    return !built.exact.names.places(query).includes(places[0]);
   });
   t.diagnostic(`${names.length - missed.length} of ${names.length}`);
   assert.ok(names.length > 1000 && missed.length < 0.02 * names.length, JSON.stringify(missed));

@@ -105,7 +105,7 @@ test("words that several messages share, or that a question only mentions, find 
     "why is the prober dropping proposal number 1",
     "is etcd 3.5 dropping proposal bytes above 8589934592000 on 127.0.0.1:2379 too",
   ])
-    assert.deepEqual(engine.pasted.find(query), []);
+    assert.deepEqual(engine.exact.pasted.find(query), []);
 });
 
 test("a line of a Go file without a note finds the passages on that file", () => {
@@ -123,7 +123,7 @@ for (const [name, form] of Object.entries(FORMS))
       messages.map((parts) => [parts.join(' 8e9e05c5 ("/a/b": [12, 3]) '), place]),
     );
     // Ranking the text would take minutes for all lines, and only adds results below the entries.
-    const firstOf = (text) => built.withExactFirst(form(text), [])[0]?.section.source.place;
+    const firstOf = (text) => built.exact.reordered(form(text), []).hits[0]?.section.source.place;
     const missed = lines.filter(([text, place]) => firstOf(text) !== place);
     t.diagnostic(`${lines.length - missed.length} of ${lines.length}`);
     assert.ok(lines.length > 0);

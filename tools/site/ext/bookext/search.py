@@ -18,7 +18,7 @@ from sphinx.util.docutils import SphinxDirective
 
 from bookext import etcd_mentions, functions, symbols, symptoms
 from bookext.subheadings import divided
-from weave.etcd import origins
+from weave.etcd import links, origins
 from weave.files import GENERATED, write_if_changed
 from weave.pages.words import _
 from weave.sphinx_ext import base
@@ -100,7 +100,10 @@ def _sections(doctree: nodes.document) -> Iterator[dict[str, str]]:
         if number == 0:
             yield {"heading": "", "text": text}
         else:
-            yield {"heading": heading, "anchor": anchors[0], "text": text}
+            # On a page about a type, each field that a section explains is one of its anchors.
+            fields = " ".join(anchor for anchor in anchors[1:] if "." in anchor)
+            record = {"heading": heading, "anchor": anchors[0], "text": text}
+            yield record | {"fields": fields} if fields else record
     for exercise in doctree.findall(nodes.Element):
         if _is_exercise(exercise):
             title, *content = (one for one in exercise.children if one.astext())
@@ -175,11 +178,7 @@ def synonyms(app: Sphinx) -> list[list[str]]:
 
 
 def names(app: Sphinx) -> Iterator[Record]:
-    """Yields the index of etcd for names.js. Of equal names, a function with its own page comes
-    first, and then the most widely used."""
-    for one in functions.explanations(app.env):
-        spellings = {one.name} if one.kind == "field" else {one.name, one.name.rpartition(".")[2]}
-        yield {"places": [one.uri(app.builder)], "names": sorted(spellings), "isOwnPage": True}
+    """Yields the index of etcd for names.js. Of equal names, the most widely used comes first."""
     entries = etcd_mentions.entries(app.env, all_flags=True)
     for name, sections in sorted(entries.items(), key=lambda entry: -len(entry[1])):
         record = {"places": [f"{app.builder.get_target_uri(p.page)}#{p.anchor}" for p in sections]}
@@ -201,7 +200,7 @@ def pasted(app: Sphinx) -> Iterator[Record]:
         }
 
 
-def _is_written(app: Sphinx, docname: str) -> bool:
+def is_written(app: Sphinx, docname: str) -> bool:
     """A translated edition reads every page's title, but writes only some of the pages."""
     return app.builder.format == "html" and getattr(app.builder, "writes", bool)(docname)
 
@@ -211,7 +210,7 @@ def _stored(app: Sphinx, docname: str) -> Path:
 
 
 def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
-    if _is_written(app, docname):
+    if is_written(app, docname):
         url = app.builder.get_target_uri(docname)
         found = records(docname, app.env.titles[docname].astext(), url, doctree)
         if tasks := app.env.metadata[docname].get("tasks"):
@@ -228,7 +227,7 @@ def _store(app: Sphinx, doctree: nodes.document, docname: str) -> None:
 def _write_index(app: Sphinx, exception: Exception | None) -> None:
     if exception is not None or app.builder.format != "html":
         return
-    files = [_stored(app, name) for name in sorted(app.env.found_docs) if _is_written(app, name)]
+    files = [_stored(app, name) for name in sorted(app.env.found_docs) if is_written(app, name)]
     listed = ",\n".join(file.read_text(encoding="utf-8") for file in files if file.exists())
     lists = {"synonyms": synonyms(app), "names": list(names(app)), "symptoms": list(pasted(app))}
     head = json.dumps(lists, ensure_ascii=False, separators=(",", ":")).removesuffix("}")
@@ -241,7 +240,8 @@ def _disable_sphinx_search(app: Sphinx) -> None:
 
 
 def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
-    yield "search", {"title": _("Search")}, "search.html"
+    releases = {key: repository.tag for key, repository in links.PINNED.items()}
+    yield "search", {"title": _("Search"), "releases": releases}, "search.html"
 
 
 def setup(app: Sphinx) -> None:

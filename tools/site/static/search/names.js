@@ -1,6 +1,5 @@
 // Finds the entries of the index of etcd that a query names exactly: a function, flag or metric in
-// any of its usual spellings, or a message inside a pasted log line. Also finds the source pane's
-// note for a line of a file.
+// any of its usual spellings, or a message inside a pasted log line.
 (() => {
   "use strict";
 
@@ -9,8 +8,6 @@
   const MIN_PARTIAL_WORDS = 4; // of a query that is only a part of a message
   // The server's error in a client's log line says more than the line's "msg".
   const ERROR_FIELD = /"error": ?"([^"]*etcdserver: [^"]*)/;
-  const FILE_LINE = /([\w.@/-]+\.go)(?: ?[:：] ?L?|#L|,? lines? | L?)(\d+)/;
-  const REPOSITORY = /^.*(blob\/[^/]+|\b(etcd|raft)(\/v3[^/]*)?)\/|^\.?\//; // before a file's path
 
   const spaced = (text) => ` ${words(text).join(" ")} `;
 
@@ -24,11 +21,9 @@
     const metric = /^([a-z]+(?:_[a-z\d]+){2,})(?:[{[ ].*)?$/.exec(text);
     if (metric) return [metric[1], metric[1].replace(/_(bucket|sum|count)$/, "")];
     const name = GoName.read(text);
-    return [...(name?.isAlone ? endingsOf(name) : []), `--${text}`];
+    const parts = name?.isAlone ? name.parts : [];
+    return [parts.slice(-2).join("."), parts.slice(-1).join(), `--${text}`];
   }
-
-  const endingsOf = ({ parts, isPair }) =>
-    isPair ? [parts.join(".")] : [parts.slice(-2).join("."), parts.at(-1)];
 
   /** The number of the message's words that the query contains in order, or 0 if it lacks any. */
   function wordsInLine(parts, line) {
@@ -60,31 +55,6 @@
 
     placesOfError(query) {
       return this.byMessage(ERROR_FIELD.exec(query)?.[1] ?? "").flatMap((entry) => entry.places);
-    }
-
-    /**
-     * Returns the notes that cover the line in "raft.go:775", each with its `lines` for the pane.
-     * Several files may have the name, and the file with exactly that path comes first.
-     */
-    static notesOn(query, notes) {
-      const [, typed, line] = FILE_LINE.exec(query) ?? [];
-      if (!typed) return [];
-      const file = typed.replace(REPOSITORY, "");
-      return Object.keys(notes)
-        .filter((path) => `/${path}`.endsWith(`/${file}`))
-        .sort((a, b) => a.length - b.length)
-        .flatMap((path) =>
-          notes[path]
-            .filter(({ section, first, last }) => section && first <= line && line <= last)
-            .map((note) => ({ ...note, lines: `${path}:${line}` })),
-        );
-    }
-
-    /** Returns the address of the function page whose function the query names among other words. */
-    ownPageOf(query) {
-      const name = GoName.read(query);
-      const [best] = name && !name.isAlone ? this.bySpelling(endingsOf(name)) : [];
-      return best?.isOwnPage ? best.places[0] : undefined;
     }
 
     bySpelling(wanted) {

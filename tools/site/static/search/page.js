@@ -13,6 +13,7 @@
   const summary = results.querySelector(".search-summary");
   const texts = results.dataset;
   let engine;
+  let declarations; // a promise, once a query has needed them
 
   function element(tag, properties, ...children) {
     const created = Object.assign(document.createElement(tag), properties);
@@ -85,8 +86,21 @@
     return created;
   }
 
+  function declaration({ title, url, location: place, source, explanation }) {
+    const created = element("li", {}, element("a", { href: url }, element("code", {}, title)));
+    const line = element(
+      "p",
+      { className: "search-section" },
+      element("a", { href: source }, place),
+    );
+    if (explanation?.text) line.append(" · ", element("a", { href: url }, explanation.text));
+    created.append(line);
+    return created;
+  }
+
   function group(name, hits) {
-    const list = (some) => element("ul", {}, ...some.map((hit) => item(hit, name)));
+    const itemOf = name === "declarations" ? declaration : (hit) => item(hit, name);
+    const list = (some) => element("ul", {}, ...some.map(itemOf));
     const created = element(
       "section",
       {},
@@ -120,14 +134,33 @@
     return [texts.foreign, " ", element("a", { href }, texts.other)];
   }
 
-  function show(query) {
+  /** A script works for a site on disk, where fetch does not. A later query retries a failure. */
+  function loadDeclarations() {
+    return (declarations ??= new Promise((resolve) => {
+      const onerror = () => resolve((declarations = undefined));
+      const onload = () => resolve(engine.addDeclarations(globalThis.SEARCH_DECLARATIONS));
+      document.head.append(element("script", { src: "searchdeclarations.js", onload, onerror }));
+    }));
+  }
+
+  let latest;
+  async function show(query) {
+    latest = query;
+    const isEmpty = !query.trim();
+    const loading = globalThis.DeclarationSearch.isNeededFor(query) && loadDeclarations();
+    if (!isEmpty)
+      engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
+    await loading;
+    if (query !== latest) return;
     results.replaceChildren(summary);
     summary.textContent = "";
-    if (!query.trim()) return;
-    engine ??= new globalThis.SiteSearch(globalThis.SEARCH_INDEX, globalThis.BOOK_ETCD_NOTES);
-    const groups = Object.entries(engine.search(query)).filter(([, hits]) => hits.length);
+    if (isEmpty) return;
+    const found = engine.search(query);
+    const groups = Object.entries(found).filter(([, hits]) => hits.length);
     const count = groups.reduce((sum, [, hits]) => sum + hits.length, 0);
     summary.append(...(count ? [texts.found.replace("{count}", count)] : advice(query)));
+    if (found.declarations.length || globalThis.GoName.lineIn(query))
+      summary.append(element("br"), texts.lines);
     results.append(...groups.map(([name, hits]) => group(name, hits)));
   }
 

@@ -8,7 +8,7 @@
 (() => {
   "use strict";
 
-  const { GoName, NameSearch, PastedSearch, QueryReader } = globalThis;
+  const { DeclarationSearch, ExactSearch, PastedSearch, QueryReader } = globalThis;
   const { SectionIndex, sectionsOf } = globalThis.SearchSections;
   const { HAN, spaced, tokens } = globalThis.SearchWords;
 
@@ -55,12 +55,7 @@
   const OUR_PROGRAMS = /\braft(etcd|kv|witness)\b|\.\/book\b/i;
   const CUTOFF = 0.04; // results below this share of the best score are dropped
   const MAX_RESULTS = 40; // of a group
-  const MAX_EXACT = 5; // chapters that an exact name moves to the front
 
-  const FUNCTION_PAGES = "docs/functions/";
-
-  /** Unlike tokens, this keeps the stop words, of which a Chinese title may consist. */
-  const titleKey = (text) => text.toLowerCase().replace(/\betcd\b|[^\p{L}\d]/gu, "");
   const normalized = (texts) => texts.map((text) => spaced(tokens(text))).join("|");
 
   /** The words and the single Chinese characters of some tokens. */
@@ -97,22 +92,6 @@
     sections[0].title += entry.terms + entry.defined;
     return entry;
   }
-
-  /**
-   * The titles that find their section when they are typed whole: those of the exercises and of the
-   * function pages, and the part before a title's colon if that part has several words.
-   */
-  function titlesOf({ record: { url, title }, sections }) {
-    const own = url.startsWith(FUNCTION_PAGES) ? [title, title.split(/: |：/)[0]] : [];
-    const exercises = sections.filter(({ source }) => source.anchor?.startsWith("exercise-"));
-    return [
-      ...own.filter((text) => text.includes(" ")).map((text) => [titleKey(text), sections[0]]),
-      ...exercises.map((section) => [titleKey(section.source.heading), section]),
-    ];
-  }
-
-  const withoutRepeats = (hits) =>
-    hits.filter((hit, at) => hits.findIndex(({ section }) => section === hit.section) === at);
 
   function occurrences(text, phrase) {
     let count = 0;
@@ -233,7 +212,7 @@
 
   function described(index, { section, anchor = section.source.anchor, tokens: list, ...hit }) {
     const { heading, text } = section.source;
-    const passage = text.split("\n")[index.bestPassage(section, list).line];
+    const passage = hit.passage ?? text.split("\n")[index.bestPassage(section, list).line];
     const sorted = [...list].sort((a, b) => index.rarity(b) - index.rarity(a));
     const { isTitle, lines } = hit;
     return {
@@ -249,29 +228,23 @@
 
   class SiteSearch {
     /** `notes` are those of the source pane, which only a site with etcd's source has. */
-    constructor({ records, synonyms, names = [], symptoms = [] }, notes = {}) {
-      this.notes = notes;
-      this.names = new NameSearch(names);
-      this.pasted = new PastedSearch(symptoms, names);
-      this.symptoms = new Map(); // the sections of their results, by address
+    constructor(index, notes = {}) {
+      const { records, synonyms } = index;
       const vocabulary = new Map();
       const glossary = records.filter((record) => record.chapter);
       this.entries = records.map((record) => prepared(record, glossary));
-      this.titles = this.entries.flatMap(titlesOf);
-      const teaching = this.entries.filter(({ record }) => /^(chapter|term)$/.test(record.kind));
-      this.terms = new Set(teaching.flatMap(({ names }) => [...names]));
       this.indexes = Object.entries(GROUPS).map(([group, kinds]) => {
         const entries = this.entries.filter(({ record }) => kinds.includes(record.kind));
         const sections = entries.flatMap((entry) => entry.sections);
         return [group, new SectionIndex(sections, vocabulary)];
       });
-      for (const symptom of symptoms) {
-        const [url, anchor] = symptom.place.split("#");
-        const [section] = sectionsOf({ sections: [{ ...symptom, anchor }] });
-        const entry = this.entries.find(({ record }) => record.url === url);
-        this.symptoms.set(symptom.place, { ...section, entry });
-      }
+      this.exact = new ExactSearch(index, notes, this.entries, vocabulary);
       this.reader = new QueryReader(vocabulary, synonyms, (token) => this.suggest(token));
+    }
+
+    /** Takes the contents of searchdeclarations.js. Until then, the search finds no declaration. */
+    addDeclarations(data) {
+      this.exact.declarations = new DeclarationSearch(data);
     }
 
     suggest(token) {
@@ -288,6 +261,7 @@
      * Returns {pages, glossary, api}, each a list of {record, anchor, heading, passage, tokens},
      * the best first. `tokens` are those of the variant that matched, the rarest first, and
      * `passage` is the text that matches them best. Words in double quotes must be adjacent.
+     * The list `declarations` comes from declarations.js. The lists are in the order of display.
      */
     search(typed) {
       const query = PastedSearch.gist(typed);
@@ -297,7 +271,8 @@
       );
       const hasQuoted = ({ section: { title, heading, text } }) =>
         quoted.every((phrase) => [title, heading, text].some((field) => field.includes(phrase)));
-      const groups = this.indexes.map(([group, index]) => {
+      let exact;
+      const [pages, ...others] = this.indexes.map(([group, index]) => {
         const isPages = group === "pages";
         const scored = variants.flatMap((variant) => scoreRecords(index, variant, isPages));
         const records = bestOf(scored, ({ entry }) => entry);
@@ -307,87 +282,14 @@
         let hits = found.filter(({ score }) => score >= CUTOFF * found[0].score);
         if (isPages) {
           hits = withTopicFirst(manualFor(query, records), withTopicFirst(records[0], hits));
-          hits = this.withTitledFirst(typed, this.withExactFirst(typed, hits));
+          exact = this.exact.reordered(typed, hits);
+          hits = exact.hits;
         }
         return [group, hits.slice(0, MAX_RESULTS).map((hit) => described(index, hit))];
       });
-      return Object.fromEntries(groups);
-    }
-
-    /**
-     * Moves the entries of a pasted line, and the sections that explain an exact name or message,
-     * to the front. A chapter stays first if the query is its subject: a part of its title, or an
-     * ordinary word among its terms that it also uses as a name. A function's own page precedes
-     * even that chapter, unless the function's name is an ordinary word.
-     */
-    withExactFirst(query, hits) {
-      const found = this.pasted.find(query);
-      const placesOf = (some) => some.map(({ entry }) => entry.place);
-      const errorHasEntry = found.some(({ message }) => message.startsWith("etcdserver "));
-      const addresses = [
-        ...placesOf(found.filter(({ isGeneric }) => !isGeneric)),
-        ...(errorHasEntry ? [] : this.names.placesOfError(query)),
-        ...placesOf(found),
-        ...this.names.places(query),
-      ];
-      const [exact, wanted] = [new Map(), tokens(PastedSearch.gist(query))];
-      for (const address of addresses) {
-        const [url, anchor] = address.split("#");
-        const entry = this.entries.find(({ record }) => record.url === url);
-        const symptom = this.symptoms.get(address);
-        const section = symptom ?? entry.sections.find(({ source }) => source.anchor === anchor);
-        const hit = { section: section ?? entry.sections[0], anchor, tokens: wanted };
-        if (!anchor) hit.isTitle = entry.record.isFunction;
-        if (symptom) exact.set(symptom, { ...hit, isTitle: true });
-        else if (!exact.has(entry)) exact.set(entry, hit);
-      }
-      const top = hits[0]?.section.entry;
-      const phrase = spaced(tokens(query));
-      const isWord = /^[a-z ]+$/.test(query.trim());
-      const hasOwnPage = [...exact.keys()].some(({ record }) => record?.isFunction);
-      const isSubject =
-        !found.length &&
-        (isWord || !hasOwnPage) &&
-        !query.trim().startsWith("-") &&
-        top?.names.has(phrase) &&
-        (top.title.includes(phrase) || (isWord && exact.has(top)));
-      const first = isSubject ? [exact.get(top) ?? hits[0]] : [];
-      const named = [...exact.values()].slice(0, MAX_EXACT);
-      return withoutRepeats([...first, ...named, ...this.notedSections(query), ...hits]);
-    }
-
-    /**
-     * Moves the sections with the query as their title, and the page of a function that the query
-     * asks about, to the front. A term of the book and a message keep their first result.
-     */
-    withTitledFirst(query, hits) {
-      const typed = titleKey(query);
-      const titled = this.titles.filter(([key]) => key === typed).map(([, section]) => section);
-      const own = this.names.ownPageOf(query);
-      const sections = own ? [this.sectionAt(own), ...titled] : titled;
-      const wanted = tokens(query);
-      const words = GoName.read(query)?.parts.join(" ") ?? query;
-      const isTerm = this.terms.has(spaced(tokens(words))) && !(own && /[a-z][A-Z]/.test(words));
-      const kept = isTerm || this.pasted.find(query).length ? 1 : 0;
-      const moved = sections.map((section) => ({ section, tokens: wanted, isTitle: true }));
-      return withoutRepeats(hits.toSpliced(kept, 0, ...moved));
-    }
-
-    sectionAt(address) {
-      const [url, anchor] = address.split("#");
-      const { sections } = this.entries.find(({ record }) => record.url === url);
-      return sections.find(({ source }) => source.anchor === anchor) ?? sections[0];
-    }
-
-    /** The sections that explain a file's line. A pasted log has the lines of another release. */
-    notedSections(query) {
-      if (PastedSearch.gist(query) !== query) return [];
-      return NameSearch.notesOn(query, this.notes).map(({ name, page, section, lines }) => {
-        const { url } = page ?? section;
-        const hit = { section: this.sectionAt(url), anchor: url.split("#")[1] };
-        // A function page shows the lines itself, so it needs no pane.
-        return { ...hit, tokens: tokens(name), ...(page ? { isTitle: true } : { lines }) };
-      });
+      const source = ["declarations", exact.declarations.slice(0, MAX_RESULTS)];
+      const leading = exact.isSourceFirst ? [source, pages] : [pages, source];
+      return Object.fromEntries([...leading, ...others]);
     }
   }
 
