@@ -1,6 +1,6 @@
 // Tests the cards of Go's names in a site that was built with etcd's source, opened from the disk:
 //   BOOK_CHROMIUM=… node go_names.mjs SITE [WORD…]
-// test_go_names.py runs it on a small book. On build/site, it follows the real etcd, in each edition.
+// test_go_names.py runs it on a small book. On build/site, it follows etcd, in each edition.
 import { doesNotMatch, equal, match, ok } from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { pathToFileURL } from "node:url";

@@ -1,5 +1,5 @@
 // The card of a name in etcd's Go, which names.js shows. A name's attribute `data-go` has the file,
-// line and column of its declaration, and that file's script (bookext/etcd_scripts.py) has the card.
+// line and column of its declaration. That file's script (bookext/etcd_scripts.py) has the card.
 // Tested by pages_test/go_names.mjs.
 (() => {
   "use strict";
@@ -97,8 +97,8 @@
   }
 
   /**
-   * Returns a name's card as {title, lines, rest}: an element, lines of HTML, and the elements below
-   * them. Returns nothing if the file cannot be loaded.
+   * Returns a name's card as {title, lines, rest}: an element, lines of HTML, and the elements
+   * below them. Returns nothing if the file cannot be loaded.
    */
   globalThis.BOOK_ETCD_CARD = async ({ dataset, textContent }) => {
     const [path, line, column] = dataset.go.split(":");
