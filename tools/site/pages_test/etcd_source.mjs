@@ -192,7 +192,7 @@ if (existsSync(`${site}/docs/functions`)) {
     await openSend(page);
     ok(await part(page).locator(".is-marked").last().evaluate(isUncovered));
     const [name, section] = await part(page)
-      .locator(".etcd-note > *")
+      .locator(".etcd-note > b, .etcd-section")
       .evaluateAll((all) => all.map((one) => [one.clientWidth, one.scrollWidth]));
     ok(name[0] >= name[1] && section[0] >= Math.min(section[1], 150), `${name} and ${section}`);
     ok(await part(page).locator(".etcd-commentary").isHidden());

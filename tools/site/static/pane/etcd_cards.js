@@ -6,6 +6,7 @@
 
   const MAX_LINES = 60; // the link leads to the rest
   const MAX_OPEN_ROWS = 5;
+  const STRUCT_TAG = / +<span class=.s.>\x60.*\x60<.span>/;
   const BODY = ' <span class="p">{</span>';
 
   const { make } = globalThis.BOOK_PANE;
@@ -29,10 +30,12 @@
   /** Returns the declaration's lines of HTML. A function's body may answer an exercise. */
   function declaration(lines, first, { kind, last }) {
     const indent = new RegExp(`^\t{0,${lines[first - 1].search(/[^\t]/)}}`);
-    const shown = lines
+    let shown = lines
       .slice(first - 1, last)
       .map((line) => line.replace(indent, "").replaceAll("\t", "  "))
       .map((line) => line.replace(/<.?a\b[^>]*>/g, ""));
+    if (kind === "type" || kind === "field")
+      shown = shown.map((one) => one.replace(STRUCT_TAG, ""));
     if (kind === "function" || kind === "method") shown.push(shown.pop().split(BODY)[0]);
     return shown.length > MAX_LINES ? [...shown.slice(0, MAX_LINES), "⋯"] : shown;
   }

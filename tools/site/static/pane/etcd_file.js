@@ -55,14 +55,14 @@
       return make("a", { href: new URL(url, root), search, title: text, className }, label);
     };
     const toggle = ({ target }) => (target.ariaExpanded = box.classList.toggle("is-open"));
-    const note = make(
-      "p",
-      { className: "etcd-note" },
-      make("b", { title: name }, name),
+    const links = make(
+      "span",
+      {},
       section ? link(section, edition, section.text, "etcd-section") : "",
       ours ? link(ours, site, _("Our C++"), "etcd-ours") : "",
       page ? make("button", { onclick: toggle, ariaExpanded: false }, _("Commentary")) : "",
     );
+    const note = make("p", { className: "etcd-note" }, make("b", { title: name }, name), links);
     const box = make("div", { className: "etcd-heading" }, note, page ? commentary(page) : "");
     return box;
   }
@@ -210,7 +210,8 @@
       const rows = first ? this.#rows.slice(first - 1, last) : [];
       for (const marked of rows) marked.classList.add("is-marked");
       if (this.#rows[top - 1]) this.#scrollTo([this.#rows[top - 1]], 0);
-      else if (rows.length) this.#scrollTo(rows, 1 / 4);
+      // A single line is a declaration or a use, so the lines after it matter most.
+      else if (rows.length) this.#scrollTo(rows, rows.length > 1 ? 1 / 4 : 1 / 20);
       else this.code.scrollTop = 0;
     }
 
