@@ -350,7 +350,7 @@ const CLAUSES = [
     isAtMember,
     ({ call }) => ok(JSON.stringify(call.request).includes('"serializable":true')),
   ],
-  ["Member {member} answered the read", OPEN, isAtMember],
+  ["Member {member} waited for the leader's commit index", OPEN, isAtMember],
   [
     "Member {member} confirmed with a quorum that it was still the leader",
     DEFINITE,

@@ -146,7 +146,7 @@ function ofUnproposed(story) {
 /** How a member made sure that its store was current, as far as the steps show it. */
 function confirmationOf(read, values) {
   if (!read) return _("Member {member} answered without asking the leader", values);
-  if (!values.leader) return _("Member {member} answered the read", values);
+  if (!values.leader) return _("Member {member} waited for the leader's commit index", values);
   return values.leader === values.member
     ? _("Member {member} confirmed with a quorum that it was still the leader", values)
     : _("Member {member} got the commit index, {index}, from the leader, {leader}", values);
