@@ -112,7 +112,8 @@ async function followPut({ page }, edition, hand) {
   await travel(page, hand, PUT, async () => {
     await page.locator(".pane .is-marked", { hasText: "n.propc" }).waitFor();
     match(await page.textContent(".etcd-part:has(.is-marked) b"), /^node\.run/);
-    if (hand !== HANDS.phone) ok(await inPane(page, "case pm := <-propc").evaluate(isInView));
+    const receiving = page.locator(".etcd-part", { hasText: "case pm := <-propc" });
+    ok(await receiving.locator("b").first().evaluate(isInView), "the receiving branch is hidden");
   });
 }
 
