@@ -136,6 +136,7 @@ test("a term of a chapter loses its first result only to a function's own page",
       assert.equal(firstByRule(engine, term), firstByRule(withoutDeclarations, term), term);
   }
   assert.match(first("lease"), /^chapters\/leases\./);
+  assert.match(first("Txn"), /^chapters\//);
   assert.match(first("Ready"), /^chapters\/ready\./);
   assert.equal(engine.search("Ready").declarations[0].title, "raft.Ready");
 });

@@ -85,7 +85,9 @@
       const [name, line] = [GoName.read(query), GoName.lineIn(query)];
       const isMessage = found.length || (!name?.isAlone && this.names.byMessage(query).length);
       const { matches, isExact } = name ? this.declarations.named(name) : { matches: [] };
-      const own = name?.isAlone ? matches.filter(isOwnFunction) : [];
+      // The function Txn has a page, but its whole name is the subject of a chapter.
+      const isTopic = (match) => this.isTerm(match.name) && !match.name.includes(".");
+      const own = name?.isAlone ? matches.filter((one) => isOwnFunction(one) && !isTopic(one)) : [];
       const hits = this.withTitledFirst(
         query,
         this.withIndexFirst(query, scored, found, own),
