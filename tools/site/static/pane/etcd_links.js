@@ -161,6 +161,12 @@
     addEventListener("load", () => setTimeout(() => current && pane.reveal(current)));
   }
 
+  // The pane is last in the tab order, so a link from another page gives its lines the focus.
+  addEventListener("load", () => {
+    const isNew = performance.getEntriesByType("navigation")[0]?.type === "navigate";
+    if (isNew && !step && pane.isShowing(view)) file.code.focus({ preventScroll: true });
+  });
+
   for (const type of ["click", "auxclick", "contextmenu"])
     document.addEventListener(type, keepLine, { capture: true });
   file.code.addEventListener("scrollend", keepLine);
