@@ -218,9 +218,9 @@ const TESTS = {
   },
 
   async "a page without a block In etcd shows the functions, and has the switch"({ page, go }) {
-    for (const name of ["docs/try-etcd", "docs/etcd-map"]) {
+    for (const name of ["docs/try-etcd", "docs/functions/index"]) {
       await go(name);
-      if (name === "docs/etcd-map") await page.getByRole("button", { name: OPEN }).first().click();
+      if (name !== "docs/try-etcd") await page.getByRole("button", { name: OPEN }).first().click();
       const reader = readerOf(page);
       await reader.box.scrollIntoViewIfNeeded();
       await reader.run("etcdctl put color blue");

@@ -109,7 +109,7 @@ test("a Put whose client gives up before there is a leader is withdrawn", async 
   assert.deepEqual(own, ["receivePut a", "offerWithoutLeader a", "timeOut", "withdraw a"]);
 });
 
-// The requests of the table in docs/etcd-map.rst that the tests above lack, and some others.
+// The requests of the table in docs/functions/index.rst that the tests above lack, and some others.
 for (const [line, label, sentence] of [
   [
     "etcdctl --endpoints $client_b put k v",
