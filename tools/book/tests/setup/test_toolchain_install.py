@@ -1,6 +1,5 @@
 """Runs a copy of tools/toolchain.sh that installs into a temporary folder, with mock downloads."""
 
-import hashlib
 import re
 import shutil
 import subprocess
@@ -8,6 +7,7 @@ import subprocess
 import pytest
 
 from book.setup import toolchain
+from weave.digests import digest
 
 UTILITIES = "sh uname sed sort realpath mktemp mkdir rm mv ln ls readlink chmod cp sha256sum"
 # FAULT names the step that fails. The script's process is the parent of this one.
@@ -44,7 +44,7 @@ class System:
     def __init__(self, root):
         self.root, self.bin, self.prefix = root, root / "bin", root / "opt/raft-step-by-step"
         text = re.sub(r"/opt/|/usr/local/", self._moved, toolchain.SCRIPT.read_text())
-        checksum = hashlib.sha256(MICROMAMBA.encode()).hexdigest()
+        checksum = digest(MICROMAMBA.encode())
         program(root / "toolchain.sh", re.sub(r"\b[0-9a-f]{64}\b", checksum, text))
         program(root / "download", MICROMAMBA)
         mocks = {"id": "#!/bin/sh\necho 0", "apt-get": "#!/bin/sh\n", "curl": CURL}
