@@ -66,7 +66,7 @@ class File:
         for first, line in enumerate(lines, 1):
             if match := DECLARATION.match(line):
                 is_open = line.partition(" //")[0].endswith(("{", "(", ","))
-                ends = (n for n in range(first, len(lines) + 1) if lines[n - 1] == "}")
+                ends = (n for n in range(first, len(lines) + 1) if lines[n - 1] in ("}", "};"))
                 name = ".".join(filter(None, match.groups()))
                 last = next(ends, first) if is_open else first
                 yield Declaration(name, first, last, not line.startswith("func"))

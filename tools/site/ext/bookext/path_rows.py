@@ -74,7 +74,8 @@ def _page_links(app: Sphinx, row: probes.Row) -> tuple[str, dict[str, Any]]:
         raise _error(row, f"{function.page} has no branch {anchor}")
     uri = app.builder.get_target_uri(function.page)
     url = functions.with_anchor(uri, anchor or function.anchor)
-    return branch.step if branch else "", {
+    only = function.branches[0] if len(function.branches) == 1 else None
+    return explained.step if (explained := branch or only) else "", {
         "etcd": {"url": (branch or function).link.url, "text": name},
         "page": {"url": url, "text": branch.heading if branch else name},
     }
