@@ -148,7 +148,7 @@ def of_own_clusters() -> list[Check]:
         ),
         long_check(
             "own-run-released",
-            "./book own run starts the trees of each release since 1.2.0, and leaves them unchanged",
+            "./book own run starts the trees of each release since 1.2.0, and changes none",
             own_run.released_trees,
             (*inputs, releases.TABLE),
         ),
