@@ -104,7 +104,7 @@ def _table(declared: list[Function], top: nodes.Element) -> nodes.container:
 
 
 def _add_source(app: Sphinx, declared: list[Function], top: nodes.Element) -> None:
-    rows, places = [], iter(boxes(top, "b-etcd"))
+    rows, places = [], (box for box in boxes(top, "b-etcd") if "listing" not in box)
     for function in declared:
         file = files.read(app.config.weave_etcd_source, function.link.path)
         function_source.check(function, file)

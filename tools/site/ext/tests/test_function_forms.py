@@ -61,6 +61,8 @@ The mail
 
 Letters get lost.
 
+.. etcd-source:: reset mail.go#L8
+
 .. etcd-tests:: server/mail TestSend TestWait
 
 Node: a sender
@@ -163,7 +165,8 @@ def words(element):
 
 
 def test_each_declaration_shows_its_own_file(site):
-    shown = "".join(line.text_content() for line in parsed(site).find_class("etcd-line"))
+    lines = parsed(site).xpath("//*[contains(@class, 'branch-go')]//*[@data-n]")
+    shown = "".join(line.text_content() for line in lines)
     texts = (text.removeprefix("package raft\n\n") for text in (MAIL, GO, PROTO))
     assert shown == "".join(texts).replace("\n\n", "\n")
 
@@ -205,6 +208,12 @@ def test_the_table_lists_the_declarations_and_marks_the_main_path(site):
         ("If asked", "Wait", "#wait"),
         ("Letter", "one message", "#Letter"),
     ]
+
+
+def test_each_branch_has_its_own_lines_although_the_opening_has_a_listing(site):
+    branches = parsed(site).find_class("b-branch")
+    first_lines = [branch.xpath(".//@data-n")[:1] for branch in branches]
+    assert first_lines == [["3"], ["5"], ["8"], ["3"], ["7"], ["1"]]
 
 
 def test_a_field_lists_each_function_that_assigns_it_once(site):
