@@ -43,7 +43,8 @@ class Part:
 
 def table(root: Path) -> dict[str, dict[str, str]]:
     """Returns the table's rows for each file of etcd."""
-    return tomllib.loads((root / TABLE).read_text(encoding="utf-8"))
+    path = root / TABLE
+    return tomllib.loads(path.read_text(encoding="utf-8")) if path.exists() else {}
 
 
 def _error(problem: str) -> WeaveError:

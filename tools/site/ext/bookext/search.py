@@ -241,7 +241,8 @@ def _disable_sphinx_search(app: Sphinx) -> None:
 
 def _search_page(app: Sphinx) -> Iterator[tuple[str, dict[str, Any], str]]:
     releases = {key: repository.tag for key, repository in links.PINNED.items()}
-    yield "search", {"title": _("Search"), "releases": releases}, "search.html"
+    note = _("Line numbers are those of etcd {etcd} and of its Raft library {raft}.", **releases)
+    yield "search", {"title": _("Search"), "line_note": note}, "search.html"
 
 
 def setup(app: Sphinx) -> None:
