@@ -21,7 +21,7 @@ type Node struct {
 \tname string
 }
 
-func reset(n *Node) { n.sent = 0; n.sent++; _ = n.lost }
+func reset(n *Node) { n.sent = 0; n.sent++; _ = n.lost; l.LogTerm = 1 }
 """
 PROTO = "message Letter {\n  optional uint64 log_term = 1;\n}\n"
 RECORD = """\
@@ -31,9 +31,9 @@ field Node.sent 4 1 4 4
 field Node.lost 4 7 4 4
 field Node.name 5 1 5 5
 function reset 8 5 8 8
-8 24:1= 36:1= 50:2 60:5=
+8 24:1= 36:1= 50:2 58:5=
 file post.pb.go raft
-field Letter.LogTerm 9 1 9 9
+field Letter.LogTerm 2 1 2 2
 """
 OVERVIEW = """
 Functions
@@ -148,6 +148,7 @@ def write_book(root, page=PAGE, overview=OVERVIEW):
     files = {
         f"{RAFT}/mail.go": MAIL,
         f"{RAFT}/post.proto": PROTO,
+        f"{RAFT}/post.pb.go": "type Letter struct {\n\tLogTerm uint64\n}\n",
         names.RECORD: "\n".join([*facts.HEADER, RECORD]),
     }
     return write(root, page, overview, files)
