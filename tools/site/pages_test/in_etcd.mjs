@@ -121,11 +121,14 @@ await visit("For reference closes with the blocks, and a link opens it", async (
 
 await visit("a tour's step is in view after Back, and after Previous", async ({ page, go }) => {
   const step = page.locator(".etcd-current");
+  const note = page.locator(".etcd-note a[href$='#exercises']"); // opens that section's block
   async function followNoteAndReturn() {
-    const note = page.locator(".etcd-note a[href$='#exercises']"); // opens that section's block
-    for (const leave of [() => note.click(), () => page.goBack()])
-      await Promise.all([page.waitForEvent("load"), leave()]);
-    await page.evaluate(() => new Promise((done) => setTimeout(done)));
+    const address = page.url();
+    await note.click();
+    await page.waitForURL(/#exercises$/);
+    await page.goBack();
+    await page.waitForURL(address);
+    await page.evaluate(() => new Promise((done) => setTimeout(done, 200)));
   }
   await go("storage");
   await page.locator(SWITCH).uncheck();
@@ -135,7 +138,12 @@ await visit("a tour's step is in view after Back, and after Previous", async ({ 
   await page.getByRole("button", { name: "Next" }).click();
   await stays(step, followNoteAndReturn);
 
-  await page.addStyleTag({ content: "#exercises p { display: none }" }); // Back undoes this
+  // A note within the page keeps the document. After another page, Back undoes this style.
+  await note.evaluate(
+    (link, other) => (link.pathname = link.pathname.replace("storage", other)),
+    DOOR,
+  );
+  await page.addStyleTag({ content: "#exercises p { display: none }" });
   await followNoteAndReturn();
   const top = await topOf(step);
   ok(top >= 0 && top < page.viewportSize().height, `the step is at ${top} px`);
