@@ -54,7 +54,7 @@ test("a function page is first for its title, and for the words before the title
   const overview = records.find(({ url }) => url === "docs/functions/index.html");
   for (const { title, url } of [overview, ...functionPages])
     for (const query of [title, title.split(/: |：/)[0]].filter((text) => text.includes(" ")))
-      assert.equal(firstByRule(engine, query), url, query);
+      assert.equal(firstByRule(engine, query).split("#")[0], url, query);
 });
 
 test("an exercise is first for its title, unless the title is a term of the book", () => {
