@@ -39,6 +39,8 @@ ANCHORS = " | ".join(
 )
 NUMBERED = re.compile(r"id\d+")  # Sphinx's IDs for elements without a name of their own
 
+NEEDS_ETCD_SOURCE = {"log-lines"}  # a site without that source lacks these sections
+
 
 def read(listing: Path) -> dict[str, set[str]]:
     """Returns the anchors that are listed below each file."""
@@ -85,7 +87,7 @@ def add(site: Path, listing: Path) -> None:
         anchors = files.setdefault(file, set())
         is_english_page = path.suffix == ".html" and not _split(file, folders)[0]
         if is_english_page and not file.startswith(WITHOUT_ANCHORS):
-            anchors.update(_anchors(path))
+            anchors.update(_anchors(path) - NEEDS_ETCD_SOURCE)
     lines = []
     for file in sorted(files):
         wrapped = textwrap.wrap(

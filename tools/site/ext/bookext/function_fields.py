@@ -26,7 +26,11 @@ def _places(record: names.Names, function: Function, field: str) -> Places:
     found: Places = {}
     for use in record.uses_of(declared) if declared else ():
         is_in_harness = use.path.startswith("rafttest/")
-        if use.is_assignment and not is_in_harness and (outer := record.enclosing(use.path, use.line)):
+        if (
+            use.is_assignment
+            and not is_in_harness
+            and (outer := record.enclosing(use.path, use.line))
+        ):
             found.setdefault((use.path, outer.name), Link(use.path, use.line, use.line))
     return dict(sorted(found.items(), key=lambda place: place[0][0] != function.link.path))
 
